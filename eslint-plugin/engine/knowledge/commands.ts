@@ -133,3 +133,7 @@ const ROLES: Partial<Record<CommandKind, Role>> = {
 
 /** The role of an unconditional command. Its effects in a trace, its options and the use of its reply refine it. */
 export const roleOfKind = (kind: CommandKind | undefined): Role => (kind && ROLES[kind]) ?? 'unknown';
+
+/** A script needs no NX if it looks at the key before it stores an argument there. This only selects code for the analysis. */
+export const mayAcquireInLua = (text: string): boolean =>
+  /call\W+(?:get|exists)\b[^]{0,400}?call\W+set\W+[\w[\]]+,\s*(?:ARGV|\w*(?:token|owner|id)\b)/i.test(text);

@@ -11,7 +11,6 @@ const RESTING_ON = {
     'cannotFail',
     'followerWorks',
     'invertedCheck',
-
     'refusalNotTested',
     'refusedRequestWorks',
     'releaseOfNothing',
@@ -41,6 +40,8 @@ const RESTING_ON = {
     'neverReleased',
     'throwsLocked',
   ],
+  /** Nothing stops a timer. */
+  timerRuns: ['deposedLeaderWorks', 'endlessRenewal'],
   /** A release is given another key or value than the acquire. */
   operandsDiffer: ['failedRelease', 'otherKeyReleased', 'otherValueCompared'],
   /** The stored value is what the run has seen being made. */

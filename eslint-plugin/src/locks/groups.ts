@@ -32,8 +32,10 @@ export function groupCommands(
       !baselineTrace.context.hasThreads && (isHold(keyState) || (isKept && tokenOf(keyState).isUnique)),
   );
   // This file has seen both halves of an idempotency key, so the names in another file cannot make that a lock.
-const claims = undecided.flatMap(({ evidence: [reason], acquire }) => (reason?.name === 'replacedByResult' ? [acquire?.pattern] : []));
-return [
+  const claims = undecided.flatMap(({ evidence: [reason], acquire }) =>
+    reason?.name === 'replacedByResult' ? [acquire?.pattern] : [],
+  );
+  return [
     ...locks.map(({ acquire, releases, renewals, ...life }) => ({
       isLock: true,
       pattern: (acquire ?? releases[0] ?? renewals[0])?.pattern ?? null,
@@ -47,7 +49,8 @@ return [
       const isOfHold = holds.some(({ keyState }) => keyState.acquire.callStack.includes(lockCall.call));
       return unpairedGroup(lockCall, describeAcquire(lockCall, life, isOfHold));
     }),
-    ...unpaired.deletes.filter(({ lockCall }) => !claims.includes(lockCall.pattern))
+    ...unpaired.deletes
+      .filter(({ lockCall }) => !claims.includes(lockCall.pattern))
       .filter(({ command, trace }) => !isDeliberateRelease(command, trace, analysis.traces))
       .map(({ lockCall, command, effect, trace }) => {
         const isOfHold =

@@ -5,6 +5,7 @@ import type { LineOfFile } from '../support/text.js';
 import type { Node } from '../support/types.js';
 import type { OpenFile } from '../project/interfaces.js';
 import { listAdopted, type Adopted } from '../project/verdict/adopted.js';
+import { distinct } from '../support/groups.js';
 import { lineOf } from './messages.js';
 
 export interface DefectProblem<D extends Defect> {
@@ -35,24 +36,25 @@ export const listProblems = <D extends Defect>(locks: Locks, defects: readonly D
     };
   });
 
-/** The faults of this file's helpers that only the runs of their callers show. */
+/** The faults of this file's helpers that only the runs of their callers show. A place gets the first of its defects. */
 export const listAdoptedProblems = <D extends Defect>(
   file: OpenFile,
   ...defects: readonly D[]
 ): AdoptedProblem<D>[] =>
-  defects
-    .flatMap((defect) => listAdopted(file, defect))
-    .map((adopted) => {
-      const { node, defect } = adopted;
-      const { at, locks, undecided } = file.locks();
-      const whole = [at(node), ...locks, ...undecided].find((lock) => lock?.acquire);
-      const data = {
-        acquire: lineOf(whole?.acquire?.call ?? node),
-        line: lineOf(whole?.releases[0]?.call ?? node),
-        counterpart: lineOf(node),
-      };
-      return { ...adopted, messageId: defect, lock: whole ?? at(node) ?? undefined, data };
-    });
+  distinct(
+    defects.flatMap((defect) => listAdopted(file, defect)),
+    ({ node }) => node,
+  ).map((adopted) => {
+    const { node, defect } = adopted;
+    const { at, locks, undecided } = file.locks();
+    const whole = [at(node), ...locks, ...undecided].find((lock) => lock?.acquire);
+    const data = {
+      acquire: lineOf(whole?.acquire?.call ?? node),
+      line: lineOf(whole?.releases[0]?.call ?? node),
+      counterpart: lineOf(node),
+    };
+    return { ...adopted, messageId: defect, lock: whole ?? at(node) ?? undefined, data };
+  });
 
 interface AdoptedProblem<D extends Defect> extends Adopted<D>, Pick<DefectProblem<D>, 'data' | 'messageId'> {
   readonly lock: FileLock | undefined;

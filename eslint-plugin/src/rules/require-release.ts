@@ -2,7 +2,7 @@ import { isInErrorHandler, type Finding } from 'lockproof-engine';
 import { workLeftBehind } from '../semantic/effects/unawaited.js';
 import { defineRule, strictCheck } from './define-rule.js';
 import type { Text } from '../support/text.js';
-import { textOf } from '../semantic/sources.js';
+import { spellValues, type WrittenValues } from '../project/verdict/caller-runs.js';
 import { listAdoptedProblems } from './problems.js';
 import { quote } from './messages.js';
 
@@ -100,18 +100,18 @@ export default defineRule({
           finding,
           data: { ...data, fault: describeFault(finding.details?.fault), consequence: describeLeak(finding) },
         });
-    for (const { data, fault, expires, ...problem } of listAdoptedProblems(
+    for (const { data, fault, expires, values, ...problem } of listAdoptedProblems(
       file,
-      'failedRelease',
-      'neverReleased',
       'otherKeyReleased',
       'otherValueCompared',
+      'failedRelease',
+      'neverReleased',
     ))
       report({
         ...problem,
         data: {
           ...data,
-          ...describeValues({}),
+          ...describeValues(values),
           fault: describeFault(fault),
           consequence: describeWait(expires),
         },
@@ -120,7 +120,7 @@ export default defineRule({
       report({
         ...problem,
         finding,
-        data: { ...describeValues(finding), consequence: describeLeak(finding) },
+        data: { ...describeValues(spellValues(finding)), consequence: describeLeak(finding) },
       });
     // Where the work is known to be asynchronous, `no-ignored-lease-loss` reports it.
     for (const problem of problemsOf('returnedWork'))
@@ -150,8 +150,8 @@ function describeFault(fault: NonNullable<Finding['details']>['fault']): Text {
 }
 
 /** Names the two values as the code spells them. */
-function describeValues({ values }: Pick<Finding, 'values'>): Record<'compared' | 'stored', Text> {
-  const [stored, compared] = [values?.stored, values?.compared].map((node) => node && quote(textOf(node)));
+function describeValues(values: WrittenValues): Record<'compared' | 'stored', Text> {
+  const [stored, compared] = values.map((code) => code && quote(code));
   const named = (code: string): Text => ({ en: code, zh: ` ${code}` });
   return {
     stored: stored ? named(stored) : { en: 'its token', zh: '它的令牌' },

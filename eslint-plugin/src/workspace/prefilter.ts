@@ -2,7 +2,7 @@
  * Decides from the text alone whether a file is worth parsing. It must show both a way to acquire a lock and an operation on one.
  * Receivers are ignored, because `cache`, `kv` and `client` may all be Redis.
  */
-import { commandsOfKind } from 'lockproof-engine/commands';
+import { commandsOfKind, mayAcquireInLua } from 'lockproof-engine/commands';
 import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
 import { defineFact } from './text-facts.js';
 
@@ -122,7 +122,8 @@ export const maySetAndDelete = (text: string): boolean =>
 const CONDITIONAL_WRITE_CALL = new RegExp(String.raw`${CONDITIONAL_WRITE}|\.${NAMED_OPTION}`, 'i');
 
 /** True if a module may acquire a lock itself. Its importers are then worth analysing, whatever they call it. */
-export const maySendAcquire = (text: string): boolean => CONDITIONAL_WRITE_CALL.test(text);
+export const maySendAcquire = (text: string): boolean =>
+  CONDITIONAL_WRITE_CALL.test(text) || mayAcquireInLua(text);
 
 /** As a filter of the index, which tests each file once. */
 export const SENDS_ACQUIRE = defineFact('sendsAcquire', maySendAcquire);

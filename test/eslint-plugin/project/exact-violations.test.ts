@@ -16,8 +16,13 @@ const withScript = (text: string, replacement: string) => project(WORK, HELPERS.
 
 describe('a release that cannot succeed', () => {
   test.each([
-    ['can never succeed', project('try { await save(id); } catch (error) { await free(key); throw error; } await free(key, token);')],
-['the token in place of the key', project(WORK.replace('key, token', 'token, key'))],
+    [
+      'can never succeed',
+      project(
+        'try { await save(id); } catch (error) { await free(key); throw error; } await free(key, token);',
+      ),
+    ],
+    ['the token in place of the key', project(WORK.replace('key, token', 'token, key'))],
     ["`redis.call('del', ARGV[1])` names another key", withScript("'del', KEYS[1]", "'del', ARGV[1]")],
     ["`redis.call('get', ARGV[1])` names another key", withScript("'get', KEYS[1]", "'get', ARGV[1]")],
     ['its script deletes nothing', withScript("redis.call('del', KEYS[1])", '1')],
@@ -117,4 +122,16 @@ test.each([
   expect([...new Set(lock?.obligations.flatMap(({ remedy }) => remedy ?? []))]).toEqual([
     expect.stringContaining(advice),
   ]);
+});
+
+test('the caller of a script that acquires without NX is checked', async () => {
+  const files = {
+    'desks.js': `${HELPERS.split('\n')[0]}
+redis.defineCommand('occupy', { numberOfKeys: 1, lua: "if redis.call('exists', KEYS[1]) == 1 then return 0 end redis.call('set', KEYS[1], ARGV[1], 'PX', 9000) return 1" });
+export const enter = (id, token) => redis.occupy('desk:lock:' + id, token);
+export async function leave(id, token) { if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, 'desk:lock:' + id, token))) console.warn('lost'); }`,
+    'ship.js': `import { enter, leave } from './desks.js';
+export async function ship(id) { const mine = crypto.randomUUID(); await enter(id, mine); try { await save(id); } finally { await leave(id, mine); } }`,
+  };
+  expect(await listFindings(files)).toEqual([expect.stringMatching(/^ship.js:2 A refusal/)]);
 });

@@ -158,3 +158,25 @@ describe('a helper that cannot be read', () => {
     ],
   });
 });
+
+describe('a renewal from a timer', () => {
+  const RENEW = `redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 9000) end return 0", 1, key, token)`;
+  const renewing = (reaction: string, stop = 'clearInterval(timer);') => ({
+    'ship.js': `import * as kit from 'kit'; ${HELPERS} export async function ship(id, deadline) { ${NAMES} ${GUARD}
+const lost = new AbortController(), timer = setInterval(async () => { if (await ${RENEW}) return; ${reaction} }, 1000);
+try { await save(id, lost.signal); } finally { ${stop} await free(key, token); } }`,
+  });
+  judgeEach({
+    'stops the work only after a deadline': [
+      renewing('if (deadline > Date.now()) console.warn(); else lost.abort();'),
+      /^pass/,
+    ],
+    'stops the work unless time is left': [renewing('if (deadline < Date.now()) lost.abort();'), /^pass/],
+    'never stops the work': [renewing('if (deadline > Date.now()) console.warn();'), /^wrong/],
+    'is given to unread code': [
+      renewing('lost.abort();', 'clearInterval(kit.untrack(timer));'),
+      /^(?:pass|undecided)/,
+    ],
+    'is never stopped': [renewing('lost.abort();', ''), /^wrong/],
+  });
+});

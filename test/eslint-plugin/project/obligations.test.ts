@@ -99,7 +99,7 @@ describe('its own release succeeds', () => {
     'no token': [project(WORK.replace('key, token', 'key')), REFUTED_AT_CALLER],
     'a token that only the acquire stores as JSON': [
       project(WORK, HELPERS.replace('set(key, token', 'set(key, JSON.stringify(token)')),
-      REFUTED_AT_CALLER,
+      /^wrong; releases refuted by otherValueCompared locks\.js:4$/,
     ],
     'a helper that adds a prefix is reported once, in the helper': [
       project(WORK, HELPERS.replace('1, key, token', "1, key, 'v1:' + token")),
@@ -154,7 +154,7 @@ export const ship = (id) => withLock('dock:lock:' + id, () => load(id));`,
     const { summarize } = setUp(
       project(WORK, HELPERS.replace('set(key, token', 'set(key, JSON.stringify(token)')),
     );
-    expect((await summarize('ship.js')).findings[0]?.message).toContain(
+    expect((await summarize('locks.js')).findings[0]?.message).toContain(
       'it compares `token`, but the acquire stored `JSON.stringify(token)`',
     );
   });

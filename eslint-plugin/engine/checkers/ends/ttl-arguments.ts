@@ -6,6 +6,7 @@ import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import type { Command, KeyState, Ttl } from '../../models/redis/server.js';
 import { childrenOf, lastName, propertyName, type Node } from '../../syntax.js';
+import { isUnreadScript } from '../releases/scripts.js';
 
 interface Duration {
   readonly value: Value;
@@ -31,7 +32,8 @@ export const listTtls = ({ keyState, uses }: KeyContext): { command: Command; tt
 /** The expressions of the analysed file that supply the TTL, outermost first. */
 export function findTtlArguments({ expiry, ttl }: Pick<KeyState, 'expiry' | 'ttl'>): TtlArgument[] {
   const msPerUnit = ttl && MS_PER_UNIT[ttl.unit];
-  if (!expiry || !msPerUnit) return [];
+  // The unit of a script that was not read is a guess.
+  if (!expiry || !msPerUnit || isUnreadScript(expiry)) return [];
   const found: TtlArgument[] = [];
   let current: Duration = { value: ttl.value, msPerUnit };
   for (const { site: call, args, caller } of [

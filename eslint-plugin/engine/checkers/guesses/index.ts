@@ -10,7 +10,7 @@ import { BASES, type Caveat } from '../../knowledge/basis.js';
 import { listFactsOf, type Fact, type ViolationName } from '../../knowledge/facts.js';
 import type { Node } from '../../syntax.js';
 import { locateEvent, type Located } from '../section/section.js';
-import { findUnreadReleaser, findUnreadScheduler } from './release.js';
+import { findTimerRecipient, findUnreadReleaser, findUnreadScheduler } from './release.js';
 import { findUnreadGuard, findUnreadOwnerCheck } from './reply.js';
 import { completeWitness, type Runs } from './runs.js';
 import { findRelayedValue, findUnreadOperand } from './values.js';
@@ -30,6 +30,7 @@ const CHECKS: Readonly<Record<Fact, FactCheck>> = {
   // The work is over by then, so no obligation depends on it.
   releaseUnchecked: { find: findUnreadGuard, caveat: 'lossHandled', needsWholeRun: true },
   neverReleased: { find: findUnreadReleaser, caveat: 'handoverNotFollowed', needsWholeRun: true },
+  timerRuns: { find: findTimerRecipient, caveat: 'handoverNotFollowed', needsWholeRun: false },
   operandsDiffer: { find: findUnreadOperand, caveat: 'operandNotFollowed', needsWholeRun: true },
   valueKnown: { find: findRelayedValue, caveat: 'tokenNotFollowed', needsWholeRun: false },
   releasedEarly: { find: findUnreadScheduler, caveat: 'orderNotFollowed', needsWholeRun: true },

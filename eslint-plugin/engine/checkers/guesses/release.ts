@@ -1,4 +1,4 @@
-/** The guesses behind "nothing releases the lock" and "the release comes too early". */
+/** The guesses behind "nothing releases the lock", "nothing stops the timer" and "the release comes too early". */
 import { isCallResult } from '../../classify/stored-value.js';
 import { runContended } from '../../explore/contended-run.js';
 import { callStack, hasSameCalls } from '../../explore/key-context.js';
@@ -63,3 +63,9 @@ function findUnreadCaller(inner: Pick<Located, 'activation'>, acquire: Command):
     ({ kind, site }) => kind === 'call' && callbacks.some((call) => call.site === site),
   );
 }
+
+/** Unread code that is given a timer may stop it. */
+export const findTimerRecipient = ({ faulted }: Runs): Guess | undefined =>
+  faulted.run.guesses.find(({ inputs }) =>
+    inputs.some((input) => input.kind === 'unknown' && input.name === 'timer'),
+  );

@@ -2,7 +2,7 @@
 import { isSameKey } from '../../classify/later-requests.js';
 import { callStack, triesToRelease } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
-import type { Guess, Value } from '../../interpreter/values.js';
+import { restsOn, type Guess, type Value } from '../../interpreter/values.js';
 import { returnsNormally } from '../../knowledge/logging.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
@@ -64,19 +64,25 @@ function startsAcquireAndWork({ kind, inputs, site }: Guess, { lock }: Runs): bo
   );
 }
 
-/** Unread code that is given the key before the work can ask Redis for the owner by itself. */
+/** Unread code that is given the key before the work can ask Redis for the owner, or name the key of a command that does. */
 export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Guess | undefined {
   // Each request spells the key from its own inputs. If unread code makes all of it, a caller's check is not recognised.
   const { guess: maker } = lock.keyState.key;
   if (maker?.kind === 'call') return maker;
   const isKey = (value: Value): boolean => value.kind === 'template' && isSameKey(value, lock.keyState);
+  const asksItself = (guess: Guess): boolean =>
+    guess.kind === 'call' &&
+    (isDiscarded(guess.site) || listBranchesOn(guess, faulted).length > 0) &&
+    !returnsNormally(lastName(guess.site));
+  const leadsToCommand = (guess: Guess): boolean =>
+    faulted.commands.some(
+      ({ args, eventIndex }) => eventIndex < offence && args.some((arg) => restsOn(arg, guess)),
+    );
   return faulted.run.guesses.find(
     (guess) =>
-      guess.kind === 'call' &&
       guess.eventIndex < offence &&
       guess.inputs.flatMap((input) => (input.kind === 'list' ? input.items : input)).some(isKey) &&
-      (isDiscarded(guess.site) || listBranchesOn(guess, faulted).length > 0) &&
-      !returnsNormally(lastName(guess.site)),
+      (asksItself(guess) || leadsToCommand(guess)),
   );
 }
 

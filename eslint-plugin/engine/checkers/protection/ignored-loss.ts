@@ -1,6 +1,7 @@
 /** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
 import { enclosingHandler, isHeartbeat } from '../../classify/behaviour.js';
 import { replayExpiry } from '../../classify/key-on-path.js';
+import { isClockReading } from '../../classify/stored-value.js';
 import { causes, namesKey } from '../../classify/trace-queries.js';
 import { isToken } from '../../explore/candidates.js';
 import { eventIds } from '../../explore/contended-run.js';
@@ -25,10 +26,13 @@ import { Activation } from '../../interpreter/scope.js';
 import { leavesOf, somePart, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
+import { someInput } from '../../models/databases/queries.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains, lastName } from '../../syntax.js';
 import { listOpaqueTests } from '../excludes/opaque-guards.js';
 import { findGuess } from '../guesses/index.js';
+import { findUnreadGuard } from '../guesses/reply.js';
+import { completeWitness } from '../guesses/runs.js';
 import { followCalls } from '../section/replays.js';
 import { locateEvent } from '../section/section.js';
 import { backsOut, isBestEffort, isReleasedWithoutWork, startsCooldown } from './inconsequential-loss.js';
@@ -67,11 +71,15 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     const unread = callsReturningReply(command, refused)
       .filter(isHookOfUnreadCode)
       .map(({ here }) => here);
-    const followed = baselineTrace.plan.follows ? null : followCalls(lock, unread);
+    // The project's own wrapper, as in `await attempt(lease.extend())`, may be what hides the reaction.
+    const guard = renews && findUnreadGuard(completeWitness('lossIgnored', lock, { faulted: lost }));
+    const followed = baselineTrace.plan.follows
+      ? null
+      : followCalls(lock, guard ? [...unread, guard.site] : unread);
     if (followed?.uses.some((other) => other.command.site === command.site)) {
       // The file that drops the reply does not know what its callback does.
       const reportHere: KeyContext['report'] = (finding, witness) => {
-        const isHere = contains(baselineTrace.context.program, finding.site);
+        const isHere = unread.length === 0 || contains(baselineTrace.context.program, finding.site);
         report(isHere ? finding : { ...finding, site: localSite(command) }, {
           ...witness,
           usual: followed.baselineTrace,
@@ -91,6 +99,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     if (
       mayStopWork(command, baselineTrace) ||
       mayStopWork(refused, lost) ||
+      (renews && reactsOnOtherBranch(lost, command, lock)) ||
       (!renews && isWordCompared(command, baselineTrace))
     )
       lock.restOn('lossHandled', localSite(command));
@@ -108,6 +117,18 @@ export function checkIgnoredLoss(lock: KeyContext): void {
 
 const reactsToLoss = (lost: Trace, renewal: Command, { baselineTrace, keyState }: KeyContext): boolean =>
   !ignoresLoss(baselineTrace, lost, renewal, keyState) || stopsCommands(baselineTrace, lost, keyState);
+
+/** True for a holder that retries a failed renewal while it has time, and stops its work on the other side of that condition. */
+function reactsOnOtherBranch(lost: Trace, renewal: Command, lock: KeyContext): boolean {
+  const { run, context } = lock.baselineTrace;
+  const test = lost.run.branches.find(
+    ({ site, loading, condition }) =>
+      !loading && someInput(condition, isClockReading) && run.branches.every((usual) => usual.site !== site),
+  );
+  return (
+    !!test && !context.hasThreads && reactsToLoss(lock.replay(flipBranch(lost.plan, test)), renewal, lock)
+  );
+}
 
 /** A script may have a word for each kind of loss, and the run tries only one kind. */
 const isWordCompared = ({ reply, eventIndex }: Command, { run }: Trace): boolean =>

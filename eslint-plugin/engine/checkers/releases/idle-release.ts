@@ -17,7 +17,7 @@ import type { Command, KeyState } from '../../models/redis/server.js';
 import { isInFinally } from '../../syntax.js';
 import { isOwnershipPassedOn } from '../exits/handover.js';
 import { commonCall, siteIn, siteWithin } from '../section/section.js';
-import { isDelete, listScriptBranches, mayDelete } from './scripts.js';
+import { isDelete, isUnreadScript, listScriptBranches, mayDelete } from './scripts.js';
 
 /** The last command that the holder sends with its token, if it is meant as the release and cannot be one. */
 export function findIdleRelease(path: KeyOnPath): Command | undefined {
@@ -55,8 +55,7 @@ export function findIdleRelease(path: KeyOnPath): Command | undefined {
 
 /** A script that changes nothing may ask for the owner. It is a release only if the work is over and nothing else frees the key. */
 function isMeantAsRelease(command: Command, path: KeyOnPath): boolean {
-  if (command.script === undefined)
-    return command.library === null && command.name === 'eval' ? false : failsToDelete(command);
+  if (command.script === undefined) return !isUnreadScript(command) && failsToDelete(command);
   const { effects, acquisitions } = analyzeScript(command.script);
   if (acquisitions.length > 0 || !effects.every(isDelete)) return false;
   if (effects.length > 0 && actsOn(command, path.keyState)) return true;

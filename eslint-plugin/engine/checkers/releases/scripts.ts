@@ -39,3 +39,6 @@ export function isNeverMentioned({ parent }: Node, program: Program): boolean {
 /** The unknown conditions that a script has met. */
 export const listScriptBranches = (command: Command, { branches }: Run): Branch[] =>
   branches.filter(({ site, eventIndex }) => !site && eventIndex === command.eventIndex + 1);
+
+export const isUnreadScript = ({ name, library, script }: Command): boolean =>
+  name === 'eval' && library === null && script === undefined;

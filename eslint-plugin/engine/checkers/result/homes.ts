@@ -51,7 +51,9 @@ export function findHomeOfInversion({ acquire }: KeyState, attempt: Command): No
 export function findHomeOfDroppedWork(work: Located, { owner }: Section): Node | undefined {
   const callback = callsBelow(owner, work).at(-1);
   const isGiven = owner?.args.some((arg) => arg.kind === 'function' && arg.node === callback?.fn);
-  return isGiven && callback?.site && promiseUseOf(callback.site) !== 'awaited' ? callback.site : undefined;
+  return isGiven && callback?.site && !['awaited', 'returned'].includes(promiseUseOf(callback.site))
+    ? callback.site
+    : undefined;
 }
 
 /** The compare-and-deletes of a file that acquires, unless a run of that file has matched both their key and their token. */

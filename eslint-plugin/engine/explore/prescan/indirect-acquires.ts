@@ -1,5 +1,6 @@
 /** Finds the acquires whose NX is not written in the call. They decide only which callers are executed, never a verdict. */
 import { identifiersIn } from '../../interpreter/facts.js';
+import { mayAcquireInLua } from '../../knowledge/commands.js';
 import { once } from '../../memoize.js';
 import { ancestorsOf, childrenOf, isFunction, propertyName, type Node, type TSESTree } from '../../syntax.js';
 import type { CallGraph } from './call-graph.js';
@@ -11,7 +12,9 @@ export const findIndirectAcquires = ({ calls, scripts }: CallGraph): Node[] =>
   calls.flatMap(({ node, name, role }) => {
     const script = scripts.get(name);
     const operands = script ? [script] : role === 'acquire' ? node.arguments : [];
-    const hasNx = operands.flatMap(withInitialisers).some((each) => mentionsNx(each) || hasSetNxText(each));
+    const hasNx = operands
+      .flatMap(withInitialisers)
+      .some((each) => mentionsNx(each) || hasAcquiringScript(each));
     return hasNx || (name === 'set' && hasImportedOption(node)) ? node : [];
   });
 
@@ -57,10 +60,10 @@ const initialisersOf = once(({ body }: Scope): ReadonlyMap<string, readonly Node
   return found;
 });
 
-function hasSetNxText(node: Node): boolean {
+function hasAcquiringScript(node: Node): boolean {
   const text =
     node.type === 'TemplateElement' ? node.value.raw : node.type === 'Literal' ? String(node.value) : null;
-  if (text === null) return !isFunction(node) && childrenOf(node).some(hasSetNxText);
+  if (text === null) return !isFunction(node) && childrenOf(node).some(hasAcquiringScript);
   const words = text.toLowerCase().split(/\W/);
-  return words.includes('setnx') || (words.includes('set') && words.includes('nx'));
+  return words.includes('setnx') || (words.includes('set') && words.includes('nx')) || mayAcquireInLua(text);
 }

@@ -9,12 +9,20 @@ import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checker
 import { locateEvent, siteIn, type Section } from '../../checkers/section/section.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
 import { isHeartbeat, runsAtExit } from '../../classify/behaviour.js';
+import { keyOnPath, type KeyOnPath } from '../../classify/key-on-path.js';
 import { isGivenAway, listRandomParts } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { actsOn, commandsWith, isSettled } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
-import { hasEffect, hasSameCalls, initialValue, recordsResult, usesOf } from '../../explore/key-context.js';
+import {
+  comparesToken,
+  hasEffect,
+  hasSameCalls,
+  initialValue,
+  recordsResult,
+  usesOf,
+} from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
@@ -23,7 +31,7 @@ import { isReleaseName } from '../../knowledge/vocabulary.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.js';
-import type { Invariant, Outcome, Request } from '../invariant.js';
+import type { Invariant, Outcome, Request, Violation } from '../invariant.js';
 import { findFailedRelease } from '../releases.js';
 import { isAlwaysReleasedAfter } from './certain-release.js';
 import { contradictsAcquire, explainKeptKey, explainKeptKeyAfterFailure } from './kept-keys.js';
@@ -78,8 +86,19 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
   const site = localSiteOf(place, path);
   const basis = explainKeptKey(trace, held, statement, path);
   if (basis) return [{ basis, path, site }];
+  const mismatch = findMismatch(keyOnPath(trace, held, []), path);
+  if (mismatch) return [mismatch];
   if (!statement) return [{ gap: skipsRelease ? 'releaseSkipped' : 'endsHeld', path, site }];
   return [{ gap: 'endsHeld', path, site, report: describeEarlyExit(statement, trace, path) }];
+}
+
+/** An exit has not skipped the release if it sends one that compares another value. */
+function findMismatch(run: KeyOnPath, path: Section): Violation | undefined {
+  const { baselineTrace, keyState } = run;
+  const release = listFailingReleases(run).findLast(({ command }) => comparesToken(command));
+  if (!release || baselineTrace.context.hasThreads) return undefined;
+  const witness = { faulted: baselineTrace, operands: pairOperands(release, keyState) };
+  return { gap: 'releaseFailed', path, report: describeOtherValue(release, keyState), witness };
 }
 
 /** A hook that frees all locks when the process ends does not stand in for the release of a request. */
@@ -127,11 +146,8 @@ function judgeFailure(call: TraceEvent, path: Section, isOfOtherFile: boolean): 
   if (!trace.run.exit && !commandsWith(uses, 'delete').every(runsAtExit)) return [];
   const basis = trace.run.exit ? null : explainKeptKeyAfterFailure(failed, path);
   if (basis) return [{ basis, path }];
-  const mismatch = listFailingReleases(failed).at(-1);
-  if (mismatch && !isOfOtherFile) {
-    const witness = { faulted: trace, operands: pairOperands(mismatch, failed.keyState) };
-    return [{ gap: 'releaseFailed', path, report: describeOtherValue(mismatch, failed.keyState), witness }];
-  }
+  const mismatch = !isOfOtherFile && findMismatch(failed, path);
+  if (mismatch) return [mismatch];
   const release = findFailedRelease(failed);
   const report = isOfOtherFile ? undefined : describeFailure(call, failed, path);
   const site = localSite(locateEvent(call));

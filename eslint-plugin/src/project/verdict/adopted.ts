@@ -11,7 +11,7 @@ import type { Node, Span } from '../../support/types.js';
 import type { OpenFile } from '../interfaces.js';
 import { describeRun, idOfNode, listAcquireCalls, listRunsOfUsers, type Sighted } from './caller-runs.js';
 
-export interface Adopted<D extends Defect> extends Pick<Sighted, 'expires' | 'fault'> {
+export interface Adopted<D extends Defect> extends Pick<Sighted, 'expires' | 'fault' | 'values'> {
   readonly defect: D;
   readonly node: Node;
   /** The places that would have the report otherwise. */
@@ -27,7 +27,7 @@ export function listAdopted<D extends Defect>(file: OpenFile, defect: D): Adopte
   const sighted = [...own, ...ofUsers]
     .flatMap(({ sightings }) => sightings)
     .filter((each) => each.defect === defect && each.confidence === 'confirmed' && each.home);
-  return distinct(sighted, ({ home }) => home).flatMap(({ home = '', fault, expires }) => {
+  return distinct(sighted, ({ home }) => home).flatMap(({ home = '', fault, expires, values }) => {
     const node = analysis.traces
       .flatMap(({ run }) => [...run.reachedCalls])
       .find((call) => findFile(call)?.path === file.path && idOfNode(call) === home);
@@ -36,7 +36,7 @@ export function listAdopted<D extends Defect>(file: OpenFile, defect: D): Adopte
       ({ through, sightings }) => !through.includes(home) || sightings.some((each) => alike.includes(each)),
     );
     return node && isShownByAll && !hasOwnFinding(file, defect, home)
-      ? { defect, node, fault, expires, callers: alike.map(({ site }) => site) }
+      ? { defect, node, fault, expires, values, callers: alike.map(({ site }) => site) }
       : [];
   });
 }

@@ -2,7 +2,7 @@
 import { localSite, type Command, type Finding, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../locks/index.js';
-import { findFile, spanOf } from '../../semantic/sources.js';
+import { findFile, spanOf, textOf } from '../../semantic/sources.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import type { Node, Span } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
@@ -17,9 +17,16 @@ export interface Sighted extends Pick<Finding, 'confidence' | 'defect'> {
   /** The id of the place in a helper that has to change. */
   readonly home: string | undefined;
   readonly fault: NonNullable<Finding['details']>['fault'] | undefined;
+  readonly values: WrittenValues;
   /** True if the key has a TTL. */
   readonly expires: boolean;
 }
+
+/** The stored and the compared value of a release that never matches, as the code spells them. */
+export type WrittenValues = readonly (string | null)[];
+
+export const spellValues = ({ values }: Finding): WrittenValues =>
+  [values?.stored, values?.compared].map((node) => (node ? textOf(node) : null));
 
 export interface CallerRun {
   /** The ids of the calls that lead to the commands of the caller's lock, in all files. */
@@ -42,6 +49,7 @@ export function describeRun({ commands, sightings }: FileLock): CallerRun {
         site: spanOf(command ? localSite(command) : site),
         home: home && idOfNode(home),
         fault: details?.fault,
+        values: spellValues(sighting),
         expires: !!keyState.expiry,
       };
     }),
