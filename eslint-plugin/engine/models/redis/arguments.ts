@@ -45,7 +45,7 @@ export const hasCustomNxOption = ([, , options]: readonly Value[]): boolean =>
   );
 
 export const hasNxOption = (args: readonly Value[]): boolean =>
-  flatten(args.slice(2)).some((arg) => arg.kind === 'constant' && /^nx$/i.test(String(arg.value)));
+  flatten(args.slice(2)).some((arg) => wordOf(arg) === 'NX');
 
 const isOff = (value: Value): boolean => value.kind === 'constant' && !value.value;
 
@@ -163,3 +163,7 @@ export function delegatedMethod(call: Node): string | null {
       : method?.type === 'MemberExpression' && lastName(method);
   return client && name && isModelledCommand(name) && isClientName(lastName(client)) ? name : null;
 }
+
+/** An argument as a keyword; empty if it is not constant. */
+export const wordOf = (value: Value | undefined): string =>
+  value?.kind === 'constant' ? String(value.value).toUpperCase() : '';

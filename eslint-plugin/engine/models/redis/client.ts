@@ -30,13 +30,13 @@ import {
   type ScriptCall,
 } from './arguments.js';
 import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
-import { executeCommand, globOf, listsStrings } from './commands.js';
+import { executeCommand } from './commands.js';
 import { FieldLocks } from './field-lock.js';
 import { matchesGlob } from './keys.js';
 import { isOfOtherStore, isOtherReceiver } from './receivers.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
 import { readRest, responseWith, REST_CLIENT, splitPipeline } from './rest.js';
-import { streamOf } from './scan-stream.js';
+import { globOf, listsStrings, streamOf } from './scans.js';
 import { runOnServer, type Scripts } from './scripts.js';
 import type { Command, Server } from './server.js';
 

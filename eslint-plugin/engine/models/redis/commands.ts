@@ -21,8 +21,9 @@ import {
 import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
 import { raiseReplyError } from '../../lua/reply-error.js';
-import { TTL_OF_UNKNOWN_UNIT } from './arguments.js';
-import { matchesGlob, patternOf } from './keys.js';
+import { TTL_OF_UNKNOWN_UNIT, wordOf } from './arguments.js';
+import { patternOf } from './keys.js';
+import { globOf, keysLike, listsStrings } from './scans.js';
 import type { Command, Effect, KeyState, Server, Ttl } from './server.js';
 
 export interface CommandContext {
@@ -164,9 +165,6 @@ const removeIf: Handler = ([key = NULL, ...rest], context) =>
 const removeAll: Handler = (keys, context) =>
   constant(keys.map((key) => remove(key, context)).filter(Boolean).length);
 
-const wordOf = (value: Value | undefined): string =>
-  value?.kind === 'constant' ? String(value.value).toUpperCase() : '';
-
 const extend =
   (unit: string): Handler =>
   ([key = NULL, length = NULL, condition], context) => {
@@ -215,33 +213,6 @@ const get: Handler = ([key = NULL], context) => {
   return isFree || server.isAbsent(key, command) || server.releasedAt(key) || isValue
     ? NULL
     : found(key, context);
-};
-
-/** The value that follows a keyword of SCAN. */
-const scanOption = (args: readonly Value[], keyword: string): Value | undefined =>
-  args.find((_, index) => wordOf(args[index - 1]) === keyword);
-
-/** The pattern of a SCAN. */
-export const globOf = (args: readonly Value[]): Value => scanOption(args, 'MATCH') ?? constant('*');
-
-/** False for a SCAN that lists only keys of another type than a lock's. */
-export const listsStrings = (args: readonly Value[]): boolean =>
-  ['', 'STRING'].includes(wordOf(scanOption(args, 'TYPE')));
-
-/** A list with one key that represents all matches of a pattern: a lock that B has just taken over, or else an invented key. */
-const keysLike = (pattern: Value, { server, command }: CommandContext, mayListLock = true): Value => {
-  const { number } = command;
-  if (mayListLock) command.globs = [...(command.globs ?? []), pattern];
-  const taken = server.takenOverAt(command).find(({ key }) => mayListLock && matchesGlob(pattern, key));
-  const any = unknown(`key#${number}`, 'parameter', { name: 'key' });
-  const filled = (part: Value): Value[] =>
-    part.kind === 'constant'
-      ? String(part.value)
-          .split('*')
-          .flatMap((piece, index) => (index > 0 ? [any, constant(piece)] : [constant(piece)]))
-      : [part];
-  const key = concat((pattern.kind === 'template' ? pattern.parts : [pattern]).flatMap(filled));
-  return { kind: 'list', id: `keys#${number}`, items: [taken?.key ?? key], open: true };
 };
 
 const count: Handler = ([key = NULL], { server, command, range }) => {
