@@ -22,6 +22,7 @@ import {
   functionOf,
   functionsAround,
   isCallback,
+  isCallOf,
   isClass,
   propertyValuesOf,
   unwrap,
@@ -185,10 +186,7 @@ function listSuppliers(model: Model, fn: FunctionNode, site: Node): Node[] {
 const isNestHook = (fn: FunctionNode): boolean => ['canActivate', 'intercept'].includes(calledAs(fn) ?? '');
 
 const isAppliedByNest = (node: Node): boolean =>
-  ancestorsOf(node).some(
-    (call) =>
-      call.type === 'CallExpression' && ['UseGuards', 'UseInterceptors'].includes(calleeName(call) ?? ''),
-  );
+  ancestorsOf(node).some((call) => isCallOf(call, ['UseGuards', 'UseInterceptors']));
 
 /** True for `asyncHandler(async (request, response, next) => …)` around a site. */
 const wrapsMiddleware = (call: Node, site: Node): boolean =>

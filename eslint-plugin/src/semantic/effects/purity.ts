@@ -3,7 +3,7 @@ import { calledOn, calleeName } from '../syntax/ast.js';
 import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.js';
 import { targetOf } from '../resolution/definitions.js';
 import { memoize } from '../memoize.js';
-import { nodesIn } from '../sources.js';
+import { hasNodeOfType, nodesIn } from '../sources.js';
 import { hasType } from '../types/infer.js';
 import type { CallExpression, Node, TSESTree } from '../../support/types.js';
 
@@ -24,8 +24,7 @@ function isPureConstruction(node: TSESTree.NewExpression): boolean {
 
 const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
   const fn = targetOf(call.callee);
-  if (fn)
-    return !fn.async && isPure(fn.body) && !nodesIn(fn.body).some(({ type }) => type === 'ThrowStatement');
+  if (fn) return !fn.async && isPure(fn.body) && !hasNodeOfType(fn.body, 'ThrowStatement');
   return (
     resultOfBuiltIn(call) !== null || /^(?:slice|valueOf)$/.test((calledOn(call) && calleeName(call)) ?? '')
   );

@@ -1,5 +1,5 @@
 /** How code consumes the reply of a call, and what its branches imply about that reply. */
-import { calleeName, functionOf, parentOf, unwrap, wrapped } from '../syntax/ast.js';
+import { calleeName, functionOf, isCallOf, parentOf, unwrap, wrapped } from '../syntax/ast.js';
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { replyNode } from '../redis/commands.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../support/types.js';
@@ -27,8 +27,7 @@ export function widenTest(expression: Node, isPositive = true): Test {
   const node = wrapped(expression);
   const parent = parentOf(node);
   if (parent?.type === 'UnaryExpression' && parent.operator === '!') return widenTest(parent, !isPositive);
-  if (parent?.type === 'CallExpression' && calleeName(parent) === 'Boolean')
-    return widenTest(parent, isPositive);
+  if (parent && isCallOf(parent, ['Boolean'])) return widenTest(parent, isPositive);
   if (parent?.type !== 'BinaryExpression') return { node, isPositive };
   const other = unwrap(otherOperand(parent, node));
   const value = other.type === 'Literal' ? other.value : undefined;
@@ -173,7 +172,7 @@ export function isCondition(node: Node): boolean {
 export function testsPresence(node: Node): boolean {
   const parent = parentOf(node);
   if (isEquality(parent)) return isEmptyValue(otherOperand(parent, node));
-  return isCondition(node) || (parent?.type === 'CallExpression' && calleeName(parent) === 'Boolean');
+  return isCondition(node) || isCallOf(parent, ['Boolean']);
 }
 
 /** True if no code and no declared type depends on the reply. */

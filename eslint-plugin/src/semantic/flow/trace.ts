@@ -1,6 +1,15 @@
 /** Forward data flow: follows a value through variables, fields, containers, returns and parameters to the places that consume it. */
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, classOf, functionOf, parentOf, stringValue, unwrap } from '../syntax/ast.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionOf,
+  isOfThis,
+  parentOf,
+  stringValue,
+  unwrap,
+} from '../syntax/ast.js';
 import type { Node, TSESTree } from '../../support/types.js';
 import { implementationsOf } from '../resolution/targets.js';
 import { targetOf, valuesOf } from '../resolution/definitions.js';
@@ -158,8 +167,7 @@ function bind(target: Node, flow: Flow): Flow[] | null {
       ...(target.type === 'TSParameterProperty' ? fieldAccesses(pattern) : []),
     ].map((node) => ({ ...flow, node }));
   if (pattern.type === 'RestElement') return bind(pattern.argument, flow);
-  if (pattern.type === 'MemberExpression' && pattern.object.type === 'ThisExpression')
-    return fieldAccesses(pattern).map((node) => ({ ...flow, node }));
+  if (isOfThis(pattern)) return fieldAccesses(pattern).map((node) => ({ ...flow, node }));
   if (pattern.type !== 'ObjectPattern' || pattern.properties.some(({ type }) => type === 'RestElement'))
     return null;
   const property = pattern.properties.find((one) => propertyName(one) === flow.path[0]);

@@ -15,7 +15,7 @@ import type { Invocation } from '../syntax/functions.js';
 import { argumentFor, defaultOf, inputOf, isSameInput, type Input } from '../syntax/inputs.js';
 import { isLogCall } from '../effects/logging.js';
 import { conditionsAround, isEquality, splitCondition } from '../flow/reply-uses.js';
-import { fileOf, nodesIn, textOf } from '../sources.js';
+import { commandAt, fileOf, nodesIn, textOf } from '../sources.js';
 import { targetsOf } from '../resolution/targets.js';
 import { resolve } from '../resolution/values.js';
 
@@ -34,9 +34,7 @@ export function findTokenBranch(blind: Node): TokenBranch | null {
   const [key] = blind.type === 'CallExpression' ? blind.arguments : [];
   if (!key) return null;
   const isKey = (node: Node): boolean =>
-    [key, ...(fileOf(blind).facts().commandOf.get(blind)?.keys ?? [])].some(
-      (one) => textOf(one) === textOf(node),
-    );
+    [key, ...(commandAt(blind)?.keys ?? [])].some((one) => textOf(one) === textOf(node));
   // In `Promise.all([release(a, token), redis.del(b)])`, the token is not that of `b`.
   const isSentBlindly = ({ parent }: Node, input: Input): boolean =>
     parent?.type === 'CallExpression' &&
@@ -49,7 +47,7 @@ export function findTokenBranch(blind: Node): TokenBranch | null {
         call.type === 'CallExpression' &&
         !contains(call, blind) &&
         !isLogCall(call) &&
-        !WRITES.has(fileOf(call).facts().commandOf.get(call)?.op) &&
+        !WRITES.has(commandAt(call)?.op) &&
         call.arguments.flatMap(nodesIn).some((node) => isSameInput(input, inputOf(node))) &&
         call.arguments.flatMap(nodesIn).some((node) => isKey(node) && !isSentBlindly(node, input)),
     );
@@ -125,7 +123,7 @@ const MAX_HELPER_DEPTH = 3;
 
 /** The argument that a call stores: that of a command, or the one that a helper hands on to its command. */
 function findStoredValue(call: Node, depth = 0): Node | null {
-  const command = fileOf(call).facts().commandOf.get(call);
+  const command = commandAt(call);
   if (command || call.type !== 'CallExpression') return command?.value ?? null;
   // A wrapper takes the value where SET does.
   if (commandSpec(commandName(calleeName(call) ?? ''))) return call.arguments[1] ?? null;

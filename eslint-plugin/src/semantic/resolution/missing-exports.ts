@@ -4,11 +4,10 @@ import type { CallExpression, Node } from '../../support/types.js';
 import { qualifiedNameOf } from '../effects/built-ins.js';
 import { valuesOf } from './definitions.js';
 import { nodesByName } from '../sources.js';
-import { bindingOf, isReassigned } from '../syntax/variables.js';
+import { asConstant, bindingOf } from '../syntax/variables.js';
 
 export function callsMissingExport({ callee }: CallExpression): boolean {
-  const variable = bindingOf(callee);
-  const property = variable && !isReassigned(variable) ? variable.identifiers[0]?.parent : null;
+  const property = asConstant(bindingOf(callee))?.identifiers[0]?.parent;
   const declarator = property?.type === 'Property' ? property.parent.parent : null;
   if (!property || declarator?.type !== 'VariableDeclarator' || !declarator.init) return false;
   const [module, another] = valuesOf(declarator.init);

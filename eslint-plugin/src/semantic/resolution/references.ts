@@ -4,7 +4,7 @@ import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
 import { defineScan } from 'lockproof-engine/scans';
 import { groupBy } from '../../support/groups.js';
 import { escapeRegExp } from '../../support/regexp.js';
-import { calleeName, classOf, isClass, parentOf, wrapped } from '../syntax/ast.js';
+import { classOf, isCallOf, isClass, parentOf, wrapped } from '../syntax/ast.js';
 import { resolve } from './values.js';
 import type { ClassNode, FunctionNode, Node, Span } from '../../support/types.js';
 import { signaturesOf } from '../types/contracts.js';
@@ -298,13 +298,8 @@ export const hasOwnLocks = (object: Node, reach = PROJECT): boolean =>
   isPooledConnection(object);
 
 /** True for what a database pool hands out. */
-function isPooledConnection(object: Node): boolean {
-  const made = resolve(object);
-  return (
-    made.type === 'CallExpression' &&
-    /^(?:connect|getConnection|createQueryRunner)$/.test(calleeName(made) ?? '')
-  );
-}
+const isPooledConnection = (object: Node): boolean =>
+  isCallOf(resolve(object), ['connect', 'getConnection', 'createQueryRunner']);
 
 /** A namesake is ruled out by too few arguments, as in a pool's `client.release()`, or by not being a function at all. */
 function mayStandFor(node: Node, fn: FunctionNode, reach: Reach): boolean {

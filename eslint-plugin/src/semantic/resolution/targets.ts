@@ -7,7 +7,7 @@ import { defineScan } from 'lockproof-engine/scans';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { calledOn, calleeName, isClass, stringValue, unwrap } from '../syntax/ast.js';
+import { calledOn, calleeName, isCallOf, isClass, isOfThis, stringValue, unwrap } from '../syntax/ast.js';
 import { qualifiedNameOf } from '../effects/built-ins.js';
 import {
   listSignatures,
@@ -136,7 +136,7 @@ const mayWriteMember = defineScan('member writes', (program: Node, name) =>
   nodesIn(program).filter((node) =>
     node.type === 'AssignmentExpression'
       ? propertyName(unwrap(node.left)) === name
-      : node.type === 'CallExpression' && /^(?:assign|defineProperty)$/.test(calleeName(node) ?? ''),
+      : isCallOf(node, ['assign', 'defineProperty']),
   ),
 );
 
@@ -194,11 +194,7 @@ function readComputedWrite(node: Node): { object: Node; value: Node }[] {
 /** True for the value in `this.del = this.del.bind(this)`, also with a computed name, which runs the same method. */
 function isOwnBinding(value: Node, name: string): boolean {
   const bound = value.type === 'CallExpression' && calleeName(value) === 'bind' ? calledOn(value) : null;
-  return (
-    bound?.type === 'MemberExpression' &&
-    bound.object.type === 'ThisExpression' &&
-    (propertyName(bound) ?? name) === name
-  );
+  return !!bound && isOfThis(bound) && (propertyName(bound) ?? name) === name;
 }
 
 /**

@@ -4,6 +4,7 @@ import {
   calleeName,
   classOf,
   functionOf,
+  isCallOf,
   propertyValue,
   stringValue,
   unwrap,
@@ -263,9 +264,7 @@ function stepBackToProperty(object: Source, name: string | null, depth: number, 
 }
 
 const isRequire = (node: Node): boolean =>
-  node.type === 'MemberExpression'
-    ? isRequire(node.object)
-    : node.type === 'CallExpression' && calleeName(node) === 'require';
+  node.type === 'MemberExpression' ? isRequire(node.object) : isCallOf(node, ['require']);
 
 function onlyValue(nodes: readonly Node[], stack: CallStack): Source | null {
   const [node, another] = nodes.filter((one) => !isEmptyValue(one));

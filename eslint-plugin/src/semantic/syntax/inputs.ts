@@ -3,7 +3,7 @@ import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { FunctionNode, Node } from '../../support/types.js';
 import { objectProperty, unwrap } from './ast.js';
 import { asParameter, parametersOf, type Invocation } from './functions.js';
-import { bindingOf, isReassigned } from './variables.js';
+import { asConstant, bindingOf } from './variables.js';
 
 export interface Input {
   readonly fn: FunctionNode;
@@ -21,8 +21,7 @@ export function inputOf(expression: Node): Input | null {
   const whole = asParameter(node);
   if (whole) return { fn: whole.fn, index: whole.index, option: null };
   if (node.type === 'MemberExpression') return selectOption(asParameter(node.object), node);
-  const variable = bindingOf(node);
-  const declared = variable && !isReassigned(variable) ? variable.identifiers[0] : undefined;
+  const declared = asConstant(bindingOf(node))?.identifiers[0];
   const field = declared && withDefault(declared).parent;
   if (field?.type !== 'Property') return null;
   const pattern = withDefault(field.parent);
