@@ -5,7 +5,7 @@ import { findLocks, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
 import { findAnnotation } from '../semantic/syntax/annotations.js';
 import { namesOwnModule } from '../workspace/resolver.js';
-import { listUserFiles } from './helpers/user-files.js';
+import { listFilesNaming } from './helpers/naming-files.js';
 import { findConfirmedByCallers } from './verdict/callers.js';
 import { withoutUnusedFallbacks } from './helpers/fallback-users.js';
 import { isWorthExecuting } from './host/import-relevance.js';
@@ -110,7 +110,7 @@ function createHost(model: Model, { path, traits, settings }: SourceFile): Host 
         referencesTo: listResolvedReferences,
         usersOf(module, name) {
           const program = model.parseModule(module)?.program;
-          const users = program ? listUserFiles(program, name).filter(model.files.isApplicationCode) : [];
+          const users = program ? listFilesNaming(program, name).filter(model.files.isApplicationCode) : [];
           return users.slice(0, MAX_USERS).flatMap((user) => model.parseModule(user) ?? []);
         },
       }),

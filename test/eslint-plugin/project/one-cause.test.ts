@@ -90,6 +90,15 @@ export async function ${name}(db) {
 }`;
   const DISABLED = '// lockproof-disable-line no-unchecked-acquire';
 
+  test('has the report although its caller imports it under another name', async () => {
+    const { findings } = await judge({
+      'locks.js': helper,
+      'index.js': "export { lock as take, unlock as untake } from './locks.js';",
+      'bill.js': caller('bill').replace('locks.js', 'index.js').replaceAll('lock', 'take'),
+    });
+    expect(findings).toEqual(['locks.js:4 uncheckedAcquire']);
+  });
+
   test('a baseline that has it at the callers accepts it until another caller comes', async () => {
     const findings = ['bill', 'ship'].map((name) => ({
       file: `${name}.js`,

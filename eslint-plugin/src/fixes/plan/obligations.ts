@@ -8,9 +8,8 @@ import {
 } from 'lockproof-engine';
 import { recall, remember, type Remembered } from 'lockproof-engine/reads';
 import type { Locks } from '../../locks/index.js';
-import { listUserFiles } from '../../project/helpers/user-files.js';
 import type { OpenFile } from '../../project/interfaces.js';
-import { placeOf } from '../../semantic/syntax/place.js';
+import { calledAs } from '../../semantic/syntax/place.js';
 import { findFile } from '../../semantic/sources.js';
 import { once } from '../../support/once.js';
 import type { Node, Span } from '../../support/types.js';
@@ -18,6 +17,8 @@ import type { FixRequest } from '../request.js';
 import type { FileChange } from '../result.js';
 import { Obstacle, type Caveat, type Draft } from './draft.js';
 import { spanBeforeFix, type Verifiers } from './verify.js';
+import { listUserFiles } from '../../project/helpers/uses.js';
+import { functionsAround } from '../../semantic/syntax/ast.js';
 
 export function declineIfRefuted(refuted: FixJudgement['refuted']): void {
   if (refuted) throw describeRefutation(refuted.defect, spanBeforeFix(refuted.site));
@@ -27,7 +28,7 @@ function describeRefutation(defect: Defect, at: Span | null): Obstacle {
   const obligation = obligationRefutedBy(defect);
   const { en, zh } = obligation
     ? OBLIGATIONS[obligation].failure
-    : { en: 'it had a defect', zh: '它仍有缺陷' };
+    : { en: 'it had a finding', zh: '它仍有问题' };
   return new Obstacle('defectRemains', at, {
     en: `when the rewritten code was run, ${en} (\`${defect}\`)`,
     zh: `运行改写后的代码时，${zh}（\`${defect}\`）`,
@@ -102,6 +103,6 @@ function checkCaller(
 
 /** The files that may call the function around a helper's call. */
 function listCallersOf(call: Node): string[] {
-  const name = placeOf(call).names.at(-1);
-  return name && findFile(call) ? listUserFiles(call, name) : [];
+  const helper = functionsAround(call).findLast(calledAs);
+  return helper && findFile(call) ? listUserFiles(helper) : [];
 }

@@ -28,7 +28,7 @@ import { attempt } from '../../workspace/errors.js';
 import { isPublished } from '../../workspace/manifests.js';
 import type { OpenFile } from '../interfaces.js';
 import { isSentByHolders, type Releaser } from './sent-token.js';
-import { nodesOf, usesOf, type HelperUse } from './uses.js';
+import { nodesOf, usesOf } from './uses.js';
 
 type Value = Command['args'][number];
 
@@ -65,15 +65,8 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
     if (visited.has(input.fn)) return null;
     visited.add(input.fn);
     const { uses, isComplete, isExported } = usesOf(input.fn, 'exhaustive');
-    const select = (kind: HelperUse['kind']): Node[] =>
-      nodesOf(
-        input.fn,
-        uses.filter((use) => use.kind === kind),
-      );
-    const [calls, unresolved] = [
-      select('call').filter(isInvocation),
-      select('namesake').filter(isInvocation),
-    ];
+    const calls = nodesOf(input.fn, uses, 'call').filter(isInvocation);
+    const unresolved = nodesOf(input.fn, uses, 'namesake').filter(isInvocation);
     const isUnseen = isComplete ? isOwn && calls.length + unresolved.length === 0 : calls.length === 0;
     if (isUnseen) return site;
     for (const call of new Set([...calls, ...unresolved.filter((one) => mayName(one.callee, input.fn))])) {
@@ -83,7 +76,7 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
       if (user) return user;
     }
     return (
-      select('value')[0] ??
+      nodesOf(input.fn, uses, 'value')[0] ??
       (isOwn && isExported && !isTokenDefect(defect) && input.option === null && isPublished(file.path)
         ? site
         : null)

@@ -1,4 +1,4 @@
-/** Which files with a lock may take a value from a module. */
+/** Which files with a lock may take anything from a module: also a key, a TTL or a script, which have no calls for `uses.ts` to find. */
 import { memoizeByName } from 'lockproof-engine/memoize';
 import { addTo } from '../../support/groups.js';
 import { isScript } from '../../workspace/languages.js';

@@ -7,26 +7,16 @@ import { functionsAround } from '../../semantic/syntax/ast.js';
 import { calledAs } from '../../semantic/syntax/place.js';
 import { locate } from '../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../support/types.js';
-import { listUserFiles } from './user-files.js';
-import { usesOf } from './uses.js';
+import { listUserFiles } from './uses.js';
 import type { OpenFile } from '../interfaces.js';
 
 /** The other application files that call a helper, by default the outermost named function around the acquire. */
 export function listCallerFiles(
-  { path: home, project }: OpenFile,
+  { project }: OpenFile,
   { acquire }: FileLock,
   helper = acquire && functionsAround(acquire.call).findLast(calledAs),
 ): string[] {
-  const name = helper && calledAs(helper);
-  const importers = name
-    ? listUserFiles(helper, name).filter((path) => path !== home && !project.isTest(path))
-    : [];
-  if (!helper || importers.length === 0) return [];
-  const { uses, isComplete } = usesOf(helper);
-  const calling = new Set(
-    uses.flatMap(({ path, kind }) => (kind === 'call' || kind === 'namesake' ? path : [])),
-  );
-  return importers.filter((path) => calling.has(path) || (!isComplete && !project.parse(path)));
+  return helper ? listUserFiles(helper, { onlyCalls: true }).filter((path) => !project.isTest(path)) : [];
 }
 
 /** Opens the caller files that have a lock, apart from the skipped ones. */

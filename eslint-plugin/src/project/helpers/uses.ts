@@ -28,7 +28,7 @@ import type { CallExpression, FunctionNode, Node, Span } from '../../support/typ
 import { defineQuery } from '../cache/queries.js';
 import { modelOf } from '../cache/source-file.js';
 import type { Model } from '../interfaces.js';
-import { listUserFiles } from './user-files.js';
+import { listFilesNaming } from './naming-files.js';
 
 /** A call, with the range of the whole call, or another reference. */
 export interface HelperUse extends Span {
@@ -62,6 +62,24 @@ export function usesOf(helper: FunctionNode, extent: Extent = 'quick'): HelperUs
     : askUses(modelOf(file), file.path, name, String(index), extent);
 }
 
+/**
+ * The other files that may use a function, under any name.
+ * @param onlyCalls leaves out those that are shown not to call it
+ */
+export function listUserFiles(helper: FunctionNode, { onlyCalls = false } = {}): string[] {
+  const { path: home, project } = fileOf(helper);
+  const name = calledAs(helper);
+  const naming = name ? listFilesNaming(helper, name) : [];
+  // Most functions with a lock serve no other file, and so need no search.
+  if (naming.length === 0) return [];
+  const { uses, isComplete } = usesOf(helper);
+  const mayCall = (path: string): boolean =>
+    uses.some((use) => use.path === path && (use.kind === 'call' || use.kind === 'namesake')) ||
+    (!isComplete && !project.parse(path));
+  const resolved = uses.flatMap(({ kind, path }) => (kind === 'namesake' || path === home ? [] : path));
+  return [...new Set([...naming, ...resolved])].filter((path) => !onlyCalls || mayCall(path));
+}
+
 const askUses = defineQuery(
   'helper uses',
   (model, path: string, name: string, index: string, extent: Extent): HelperUses => {
@@ -87,7 +105,7 @@ function searchUses(helper: FunctionNode, extent: Extent): HelperUses {
   const found = traits.language ? null : trySearch(resolve);
   const calls = found ? [...found.calls, ...listCallsInBaseClasses(helper)] : [];
   const unresolved = found?.possible.flatMap((node) => invocationOf(node) ?? []) ?? [];
-  const paths = name ? [path, ...listUserFiles(helper, name)] : [];
+  const paths = name ? [path, ...listFilesNaming(helper, name)] : [];
   const programs = paths.flatMap((each) => openProgram(helper, each) ?? []);
   // Where the function has escaped, any call of its name may run it. Otherwise, only one of a method that it overrides may.
   const namesakes = programs
@@ -148,9 +166,9 @@ export function findNode(root: Node, range: Span['range']): Node {
   return child ? findNode(child, range) : root;
 }
 
-export const nodesOf = (helper: FunctionNode, uses: readonly HelperUse[]): Node[] =>
-  uses.flatMap(({ path, range }) => {
-    const program = openProgram(helper, path);
+export const nodesOf = (helper: FunctionNode, uses: readonly HelperUse[], only?: HelperUse['kind']): Node[] =>
+  uses.flatMap(({ path, range, kind }) => {
+    const program = kind === (only ?? kind) && openProgram(helper, path);
     return program ? findNode(program, range) : [];
   });
 
@@ -158,17 +176,8 @@ export const nodesOf = (helper: FunctionNode, uses: readonly HelperUse[]): Node[
 export function listResolvedReferences(fn: FunctionNode): Node[] | null {
   const found = findFile(fn) && usesOf(fn);
   if (!found?.isComplete) return null;
-  const select = (kind: HelperUse['kind']): Node[] =>
-    nodesOf(
-      fn,
-      found.uses.filter((use) => use.kind === kind),
-    );
-  return [
-    ...select('call')
-      .filter(isInvocation)
-      .map(({ callee }) => callee),
-    ...select('value'),
-  ];
+  const calls = nodesOf(fn, found.uses, 'call').filter(isInvocation);
+  return [...calls.map(({ callee }) => callee), ...nodesOf(fn, found.uses, 'value')];
 }
 
 /** A call through which a run has sent a command. */

@@ -20,12 +20,12 @@ import { mayRunNamesake } from '../../semantic/resolution/targets.js';
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { basename } from '../../workspace/files.js';
-import { listUserFiles } from '../helpers/user-files.js';
 import { isHarmlessCall } from '../key-search/escapes.js';
 import {
   findRun,
   listFollowedCalls,
   listResolvedReferences,
+  listUserFiles,
   nodesOf,
   usesOf,
   type HelperUse,
@@ -198,7 +198,7 @@ function listUnfollowedUses(
   const name = functionName(helper);
   if (!name || file.language) return [];
   const model = modelOf(file);
-  const files = [fileOf(helper).path, ...listUserFiles(helper, name).filter(model.files.isApplicationCode)];
+  const files = [fileOf(helper).path, ...listUserFiles(helper).filter(model.files.isApplicationCode)];
   const isUnfollowed = (use: HelperUse, node: Node): boolean =>
     node.type === 'CallExpression'
       ? !findRun(model, use) && mayRunNamesake(node, helper)

@@ -3,13 +3,13 @@ import { localSite, type Command, type Finding, type Sighting } from 'lockproof-
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../locks/index.js';
 import { findFile, spanOf, textOf } from '../../semantic/sources.js';
-import { placeOf } from '../../semantic/syntax/place.js';
 import type { Node, Span } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { defineQuery } from '../cache/queries.js';
 import { modelOf } from '../cache/source-file.js';
-import { listUserFiles } from '../helpers/user-files.js';
+import { listUserFiles } from '../helpers/uses.js';
 import type { OpenFile } from '../interfaces.js';
+import { functionsAround } from '../../semantic/syntax/ast.js';
 
 export interface Sighted extends Pick<Finding, 'confidence' | 'defect'> {
   /** Where the caller's own file would report it. */
@@ -73,11 +73,11 @@ const listRuns = defineQuery('runs of callers', (model, path: string): CallerRun
   return (locks instanceof Error ? [] : locks).filter(({ acquire }) => acquire).map(describeRun);
 });
 
-/** The locks of the other files that name a function around one of the calls. */
+/** The locks of the other files that use a function around one of the calls. */
 export function listRunsOfUsers(file: OpenFile, calls: readonly Node[]): CallerRun[] {
   const users = [...new Set(file.settings.imports ? calls : [])]
     .filter((call) => findFile(call)?.path === file.path)
-    .flatMap((call) => placeOf(call).names.flatMap((name) => listUserFiles(call, name)));
+    .flatMap((call) => functionsAround(call).flatMap((fn) => listUserFiles(fn)));
   return [...new Set(users)].filter(file.project.isChecked).flatMap((path) => listRuns(modelOf(file), path));
 }
 

@@ -6,7 +6,7 @@ import type { LockCall, Locks } from '../../locks/index.js';
 import { isInvocation } from '../../semantic/syntax/functions.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
-import { listUserFiles } from '../helpers/user-files.js';
+import { listFilesNaming } from '../helpers/naming-files.js';
 import { idOfLocation } from './fragments.js';
 import type { Model, OpenFile } from '../interfaces.js';
 import { placeOf } from '../../semantic/syntax/place.js';
@@ -28,9 +28,9 @@ export function findConfirmedByCallers(model: Model, file: OpenFile): Set<Node> 
     if (names.some((name) => isMarkerWord(name) && !hasLockWord(name))) return false;
     // One caller is enough, and a short one is the cheapest to analyse.
     const direct = names
-      .map((name) => listUserFiles(blamed.call, name))
+      .map((name) => listFilesNaming(blamed.call, name))
       .reduce((common, paths) => common.filter((path) => paths.includes(path)));
-    return (direct.length === 0 && entry ? listUserFiles(blamed.call, entry) : direct)
+    return (direct.length === 0 && entry ? listFilesNaming(blamed.call, entry) : direct)
       .filter(file.project.isChecked)
       .sort((a, b) => untracked(() => model.readCode(a).length - model.readCode(b).length))
       .some((path) => listConfirmedSites(model, path).map(idOfLocation).includes(idOfLocation(location)));
