@@ -93,7 +93,7 @@ it('the half that is wrong is reported, with the file of the other', () => {
   const [blind, comparing] = [finished(KEY), COMPARING];
   expect(told(started(KEY, "'locked'"), blind)).toEqual([
     [expect.stringMatching(/^lockproof\/require-unique-token: /)],
-    [expect.stringMatching(/^lockproof\/no-blind-release: .* loses the lock acquired in `start.ts`/)],
+    [expect.stringMatching(/^lockproof\/no-blind-release: .* acquires the lock in `start.ts`/)],
   ]);
   expect(told(started(KEY, "'locked'"), comparing)).toEqual([
     [

@@ -19,10 +19,6 @@ const BY_HAND: Text = {
 };
 const DECISION: Text = { en: '; {{reason}}', zh: '；{{reason}}' };
 const RUN: Text = { en: 'Run `{{command}}`', zh: '请运行 `{{command}}`' };
-const RUN_UNPLANNED: Text = {
-  en: 'Run `{{command}}` for the repair, or {{repair}}',
-  zh: '请运行 `{{command}}` 查看修复方法，或者{{repair}}',
-};
 const ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
 const NEEDS_REVIEW: Text = { en: 'the fix needs a review', zh: '这项修复需要人工确认' };
 
@@ -49,10 +45,6 @@ export const adviseByHand = (reason?: Text): Text =>
   asEnding(BY_HAND, { repair: REPAIR, decision: reason ? { ...DECISION, data: { reason } } : '' });
 
 const REPAIR = '{{repair}}';
-
-/** For a run that plans no fix, and so does not know whether there is one. */
-export const adviseWithoutPlan = (): Text =>
-  asEnding(RUN_UNPLANNED, { command: `${PROGRAM} check`, repair: REPAIR });
 
 /** Completes the advice for one finding. */
 export function withRepair(advice: Text, messageId: string, lock?: FileLock): Text {

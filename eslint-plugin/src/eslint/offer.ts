@@ -6,7 +6,7 @@ import { planFix, planFixes, SUGGESTIONS, type FixRequest } from '../fixes/index
 import type { Fix, Rewrite } from '../fixes/result.js';
 import { findParserError } from '../frontends/parse/javascript.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
-import { adviseByHand, adviseOn, adviseWithoutPlan } from './advice.js';
+import { adviseByHand, adviseOn } from './advice.js';
 import { ignoresFixes } from './command-line.js';
 import type { FileLock } from '../locks/index.js';
 import { lazy, once } from '../support/once.js';
@@ -43,8 +43,7 @@ function answers({ messageId, fixes: [best] }: Planned, request: FixRequest): bo
 
 export function offerFix(request: FixRequest, sourceCode: object): Offer {
   const { file, lock, messageId } = request;
-  if (file.settings.fixes === 'none') return {};
-  if (ignoresFixes()) return { advice: adviseWithoutPlan() };
+  if (file.settings.fixes === 'none' || ignoresFixes()) return {};
   const earlier = lock ? plansOf(sourceCode)(lock) : [];
   const known = earlier.find((plan) => answers(plan(), request));
   const plan =

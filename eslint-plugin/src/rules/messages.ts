@@ -8,7 +8,7 @@ import { callersOf } from '../semantic/resolution/references.js';
 import { findFile, importsReach } from '../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../semantic/strings/evaluate.js';
 import { functionOf } from '../semantic/syntax/ast.js';
-import type { LineOfFile, Phrase, Text } from '../support/text.js';
+import { durationIn, type LineOfFile, type Phrase, type Text } from '../support/text.js';
 import type { Node, SourceCode } from '../support/types.js';
 
 const MAX_QUOTE_LENGTH = 60;
@@ -63,6 +63,16 @@ function listPassedPatterns({ acquire }: FileLock): string[] {
   const { calls } = callersOf(fn, FILE);
   const patterns = calls.map((call) => keyPatternOf(evaluateString(key, [call], importsReach(key))));
   return patterns.every((pattern) => literalPartsOf(pattern).length > 0) ? patterns : [];
+}
+
+/** How request A comes to lose its lock. */
+export function describeLoss({ acquire, ttl }: FileLock, { keyState }: Finding): Text {
+  if (acquire && !keyState.expiry) return { en: 'loses the lock', zh: '丢锁' };
+  if (!ttl) return { en: 'outlives the TTL', zh: '的执行超过 TTL' };
+  return {
+    en: `outlives the ${durationIn('en', ttl.ms)} TTL`,
+    zh: `的执行超过 ${durationIn('zh', ttl.ms)}的 TTL`,
+  };
 }
 
 export const lineOf = (node: Node): LineOfFile => ({

@@ -11,8 +11,8 @@ export default defineRule({
   fix: 'fix',
   messages: {
     blindDelete: {
-      en: "This deletes {{key}} without checking who owns it: if A loses {{lock}} to B, A deletes B's lock here.",
-      zh: '这里没有校验持有者就删除 {{key}}：如果请求 A 丢了{{lock}}，锁又被 B 拿到，A 就会在这里删掉 B 的锁。',
+      en: "This deletes {{key}} without checking who owns it: if request A {{loses}} and request B acquires {{lock}}, A deletes B's lock here.",
+      zh: '这里没有校验持有者就删除 {{key}}：如果请求 A {{loses}}，请求 B 又拿到{{lock}}，A 就会在这里删掉 B 的锁。',
     },
     purgedLock: {
       en: 'This deletes every key of a pattern that also matches {{key}}: A removes its own lock while it still works, and B can acquire it.',
@@ -23,9 +23,9 @@ export default defineRule({
     for (const problem of problemsOf('blindDelete')) {
       const place = describePlace(problem.lock.acquire, problem.lock);
       const lock = place
-        ? { en: 'the lock acquired {{place}}', zh: '{{place}}那把锁', data: { place } }
+        ? { en: 'the lock {{place}}', zh: '{{place}}那把锁', data: { place } }
         : { en: 'the lock', zh: '这把锁' };
-      report({ ...problem, data: { lock } });
+      report({ ...problem, data: { ...problem.data, lock } });
     }
     problemsOf('purgedLock').forEach(report);
   },

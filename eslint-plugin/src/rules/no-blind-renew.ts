@@ -10,16 +10,15 @@ export default defineRule({
   fix: 'fix',
   messages: {
     blindRenew: {
-      en: "This renews {{key}} without checking who owns it: if A has lost the lock to B, A renews B's lock and both work at once.",
-      zh: '这里没有校验持有者就给 {{key}} 续期：如果请求 A 的锁已经丢失并归 B 所有，A 续的就是 B 的锁，两个请求会同时执行。',
+      en: "This renews {{key}} without checking who owns it: if request A {{loses}}, it renews request B's lock, and both work at once.",
+      zh: '这里没有校验持有者就给 {{key}} 续期：如果请求 A {{loses}}，它续的就是请求 B 的锁，两个请求会同时执行。',
     },
     compareThenRenew: {
-      en: "{{key}} can change hands between the GET on line {{get}} and this renewal: request A has seen its own token, but renews B's lock.",
-      zh: '在第 {{get}} 行的 GET 和这次续期之间，{{key}} 可能已经换了持有者：请求 A 看到的是自己的令牌，续的却是 B 的锁。',
+      en: "{{key}} can change hands between the GET on line {{related}} and this renewal: request A has seen its own token, but renews B's lock.",
+      zh: '在第 {{related}} 行的 GET 和这次续期之间，{{key}} 可能已经换了持有者：请求 A 看到的是自己的令牌，续的却是 B 的锁。',
     },
   },
   check({ problemsOf, report }) {
-    for (const problem of problemsOf('blindRenew', 'compareThenRenew'))
-      report({ ...problem, data: { get: problem.related } });
+    problemsOf('blindRenew', 'compareThenRenew').forEach(report);
   },
 });

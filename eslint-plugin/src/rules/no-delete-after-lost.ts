@@ -10,12 +10,11 @@ export default defineRule({
   fix: 'fix',
   messages: {
     deleteAfterLost: {
-      en: "The release on line {{line}} compares the token, but this DEL of {{key}} does not: after a refused release, A deletes B's lock here.",
-      zh: '第 {{line}} 行的释放会比较令牌，但这里对 {{key}} 的 DEL 不会：释放被拒绝后，A 会在这里删掉 B 的锁。',
+      en: "The release on line {{related}} compares the token, but this DEL of {{key}} does not: after a refused release, request A deletes request B's lock here.",
+      zh: '第 {{related}} 行的释放会比较令牌，但这里对 {{key}} 的 DEL 不会：释放被拒绝后，请求 A 会在这里删掉请求 B 的锁。',
     },
   },
   check({ problemsOf, report }) {
-    for (const problem of problemsOf('deleteAfterLost'))
-      report({ ...problem, data: { line: problem.related } });
+    problemsOf('deleteAfterLost').forEach(report);
   },
 });

@@ -61,8 +61,13 @@ export default defineRule({
       const data = present && { library, missing, present };
       if (data) report({ node: finding.site, lock, messageId: 'missingMethod', data });
     }
-    for (const { node, lock, messageId, finding, related: line } of problemsOf('outdatedLock'))
-      report({ node, lock, messageId, data: { library: finding.keyState.acquire.library ?? '', line } });
+    for (const { node, lock, messageId, finding, data } of problemsOf('outdatedLock'))
+      report({
+        node,
+        lock,
+        messageId,
+        data: { library: finding.keyState.acquire.library ?? '', line: data.related },
+      });
     for (const lock of locks.locks) {
       const acquire = lock.acquire?.command;
       if (!acquire || locks.libraryAt(acquire.call) || mismatchOf(file.path, acquire, locks)) continue;

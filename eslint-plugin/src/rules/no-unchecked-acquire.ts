@@ -74,7 +74,7 @@ export default defineRule({
       report({
         ...problem,
         data: {
-          line: problem.related,
+          line: problem.data.related,
           harm: release && !release.compares ? harmOf(release) : '',
           reason: finding.compared ? reasonOf(finding.compared, language?.replies) : '',
         },

@@ -18,7 +18,7 @@ export default defineRule({
   fix: 'none',
   messages: {
     notChecked: {
-      en: 'This lock is not fully checked, so a defect may go unreported. {{gap}}.',
+      en: 'This lock is not fully checked, so a finding may be missing. {{gap}}.',
       zh: '这把锁未能完整检查，可能漏报问题。{{gap}}。',
     },
     possibleLock: {

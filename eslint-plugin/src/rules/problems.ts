@@ -1,12 +1,12 @@
 /** Turns the engine's findings into problems that a rule can report as they are. Their message ids are the defects' names. */
 import type { Defect, Finding } from 'lockproof-engine';
 import type { FileLock, Locks } from '../locks/index.js';
-import type { LineOfFile } from '../support/text.js';
+import type { LineOfFile, Text } from '../support/text.js';
 import type { Node } from '../support/types.js';
 import type { OpenFile } from '../project/interfaces.js';
 import { listAdopted, type Adopted } from '../project/verdict/adopted.js';
 import { distinct } from '../support/groups.js';
-import { lineOf } from './messages.js';
+import { describeLoss, lineOf } from './messages.js';
 
 export interface DefectProblem<D extends Defect> {
   readonly node: Node;
@@ -14,26 +14,22 @@ export interface DefectProblem<D extends Defect> {
   readonly lock: FileLock;
   readonly finding: Finding;
   readonly cause: Node | undefined;
-  /** The line of the related command, such as the GET before a DEL. */
-  readonly related: LineOfFile;
-  /** `line` is that of the release. A place that the finding does not name has the reported line. */
-  readonly data: Record<'acquire' | 'line' | 'counterpart', LineOfFile>;
+  /** `line` is that of the release, and `related` that of a command such as the GET before a DEL. A place that the finding does not name has the reported line. */
+  readonly data: Record<'acquire' | 'line' | 'counterpart' | 'related', LineOfFile> & { loses: Text };
 }
 
 export const listProblems = <D extends Defect>(locks: Locks, defects: readonly D[]): DefectProblem<D>[] =>
   locks.findingsOf(...defects).map(({ defect, finding, lock, cause, relatedCall }) => {
     const { acquire, release, counterpart } = finding.details ?? {};
     const line = (node: Node | null | undefined): LineOfFile => lineOf(node ?? finding.site);
-    const data = { acquire: line(acquire), line: line(release), counterpart: line(counterpart) };
-    return {
-      node: finding.site,
-      messageId: defect,
-      lock,
-      finding,
-      cause,
+    const data = {
+      acquire: line(acquire),
+      line: line(release),
+      counterpart: line(counterpart),
       related: line(relatedCall?.call),
-      data,
+      loses: describeLoss(lock, finding),
     };
+    return { node: finding.site, messageId: defect, lock, finding, cause, data };
   });
 
 /** The faults of this file's helpers that only the runs of their callers show. A place gets the first of its defects. */
@@ -56,6 +52,7 @@ export const listAdoptedProblems = <D extends Defect>(
     return { ...adopted, messageId: defect, lock: whole ?? at(node) ?? undefined, data };
   });
 
-interface AdoptedProblem<D extends Defect> extends Adopted<D>, Pick<DefectProblem<D>, 'data' | 'messageId'> {
+interface AdoptedProblem<D extends Defect> extends Adopted<D>, Pick<DefectProblem<D>, 'messageId'> {
+  readonly data: Pick<DefectProblem<D>['data'], 'acquire' | 'counterpart' | 'line'>;
   readonly lock: FileLock | undefined;
 }

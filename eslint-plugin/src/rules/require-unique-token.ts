@@ -59,8 +59,8 @@ export default defineRule({
   fix: 'fix',
   messages: {
     fixedValue: {
-      en: "Every request stores the same value {{value}} in {{key}}: if A loses the lock to B, A's release {{release}} deletes B's lock.",
-      zh: '所有请求都把同一个值 {{value}} 写进 {{key}}：如果请求 A 丢锁后 B 拿到锁，A 在{{release}}释放时删掉的就是 B 的锁。',
+      en: "Every request stores the same value {{value}} in {{key}}: if request A {{loses}}, its release {{release}} deletes request B's lock.",
+      zh: '所有请求都把同一个值 {{value}} 写进 {{key}}：如果请求 A {{loses}}，它在{{release}}释放时删掉的就是请求 B 的锁。',
     },
     businessValue: {
       en: '{{value}} identifies the work, not this acquisition of {{key}}: if B does the same work, the release {{release}} deletes its lock.',
@@ -79,8 +79,8 @@ export default defineRule({
       zh: '{{key}} 的令牌保存在{{origin}}，下一个请求会覆盖它：如果请求 A 丢锁后 B 拿到锁，A 在{{release}}释放时用的是 B 的令牌，删掉的是 B 的锁。',
     },
     lostRelease: {
-      en: "All requests record {{origin}} that {{key}} is held: if A loses the lock to B, A clears B's record, and B skips its release {{release}}.",
-      zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果请求 A 丢锁后 B 拿到锁，A 会清掉 B 的记录，B 便不会在{{release}}释放锁。',
+      en: "All requests record {{origin}} that {{key}} is held: if request A {{loses}}, it clears request B's record, and B skips its release {{release}}.",
+      zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果请求 A {{loses}}，它会清掉请求 B 的记录，B 便不会在{{release}}释放锁。',
     },
   },
   check({ file, sourceCode, problemsOf, report }) {
@@ -95,6 +95,7 @@ export default defineRule({
       report({
         ...problem,
         data: {
+          loses: problem.data.loses,
           release: describePlace(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
           value: describeValue(finding, written && textOf(unwrap(written))),
           origin: describeSite(finding.origin ?? value ?? node, sourceCode),

@@ -2,7 +2,7 @@
 import { formatCommand } from './invocation.js';
 import type { Options } from './command.js';
 import { rowsOf, type Terminal } from './terminal.js';
-import { COMMAND_NAMES, type CommandName, type Texts } from './texts/index.js';
+import { COMMAND_NAMES, LIVE_TOOL_NAMES, type CommandName, type Texts } from './texts/index.js';
 
 export function generalHelp(texts: Texts, terminal: Terminal): string {
   return [
@@ -10,6 +10,9 @@ export function generalHelp(texts: Texts, terminal: Terminal): string {
     '',
     terminal.styled('bold', texts.commands),
     ...rowsOf(COMMAND_NAMES.map((name) => [name, texts[name].summary])),
+    '',
+    terminal.styled('bold', texts.liveTools),
+    ...rowsOf(LIVE_TOOL_NAMES.map((name) => [name, texts[name].summary])),
     '',
     texts.more(formatCommand('COMMAND', '--help')),
     texts.exits,

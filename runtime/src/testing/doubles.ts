@@ -21,7 +21,7 @@ interface KnownScript {
 
 function release(double: Double, key: unknown): unknown {
   const remove =
-    double.del ?? double.unlink ?? wrongType('the double needs a del or unlink method to release a lock');
+    double.del ?? double.unlink ?? wrongType('the mock needs a del or unlink method to release a lock');
   return remove.call(double, key);
 }
 
@@ -67,7 +67,7 @@ async function answer(
 ): Promise<number> {
   const [key, token, ttlMs] = readOperands(operands);
   if (checkOwner) {
-    const holder = (await (double.get ?? wrongType('checkOwner needs a double with a get method')).call(
+    const holder = (await (double.get ?? wrongType('checkOwner needs a mock with a get method')).call(
       double,
       key,
     )) as string | number | null | undefined;
@@ -80,7 +80,7 @@ async function answer(
 
 const refuseScript = (): never =>
   wrongType(
-    'this double answers only a release or renewal by token; for leases and other scripts, use InMemoryRedis or ioredis-mock',
+    'this mock answers only a release or renewal by token; for leases and other scripts, use InMemoryRedis or ioredis-mock',
   );
 
 /**

@@ -19,11 +19,11 @@ function setUpEslint(files: Readonly<Record<string, string>> = {}) {
   };
 }
 
-test('a run that only reports plans nothing and says where the fix is, and a later JSON report has the fix', () => {
+test('a run that only reports plans nothing and gives no advice, and a later JSON report has the fix', () => {
   const node = setUpEslint();
   const plain = node(...ESLINT, 'a.js');
   expect(plain).toMatchObject({ status: 1, hasPlanned: false });
-  expect(plain.stdout).toMatch(/lockproof check.* lockproof\/no-blind-release/);
+  expect(plain.stdout).toMatch(/deletes B's lock here +lockproof\/no-blind-release/);
   expect(node(...ESLINT, '-f', 'json', 'a.js').stdout).toContain('"fix":{"range"');
 });
 

@@ -46,7 +46,7 @@ test('two critical sections on one key are two defects, which name the pattern a
     'This deletes `report:lock:*` without checking who owns it',
     "Every request stores the same value `'cron'` in `report:lock:*`",
   ]);
-  expect(defects[0]?.findings[0].harm).toMatch(/^If A loses the lock .*\.$/);
+  expect(defects[0]?.findings[0].harm).toMatch(/^If request A outlives the .*\.$/);
 });
 
 test("a DEL of several keys is reported under the lock's pattern", async () => {

@@ -277,7 +277,7 @@ export async function pay(id: string, charge: () => Promise<void>) {
       code: "import { redis } from './redis';\nexport async function lock(id: string) { return redis.set(`lock:${id}`, crypto.randomUUID(), 'PX', 8000, 'NX'); }\nexport async function unlock(id: string) { await redis.del(`lock:${id}`); }",
       errors: [
         {
-          message: /^This deletes `lock:\*` without checking who owns it: .* the lock acquired on line 2 /,
+          message: /^This deletes `lock:\*` without checking who owns it: .* acquires the lock on line 2, /,
           line: 3,
           suggestions: 1,
         },

@@ -291,7 +291,7 @@ export async function pay(order: string, charge: () => Promise<void>) {
       errors: [
         {
           message:
-            "Every request stores the same value `'1'` in `lock:*`: if A loses the lock to B, A's release on line 4 deletes B's lock. Repair by hand: store a new random token at each acquire, and change the key only while it holds that token.",
+            "Every request stores the same value `'1'` in `lock:*`: if request A loses the lock, its release on line 4 deletes request B's lock. Repair by hand: store a new random token at each acquire, and change the key only while it holds that token.",
         },
       ],
     },

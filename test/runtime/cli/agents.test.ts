@@ -14,7 +14,7 @@ test('--format agent prints a line for each finding, with its fix', async () => 
     expect.stringMatching(/^a\.js:4:\d+ require-unique-token: Every .* in `a: b` → --fix/),
     expect.stringMatching(/^a\.js:6:\d+ no-blind-release: This deletes `a: b` without .* owns it → /),
     'To apply the safe fixes, run: npx --no lockproof check --fix',
-    'Checked 1 file: 2 problems; 1 lock: 0 pass, 1 wrong, 0 undecided.',
+    'Checked 1 file: 2 findings; 1 lock: 0 pass, 1 wrong, 0 undecided.',
     '',
   ]);
   expect(code).toBe(1);

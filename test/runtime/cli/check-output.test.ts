@@ -45,7 +45,7 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock says 
       → settle it with a comment above the acquire: \`// lockproof: lock\` or \`// lockproof: not-a-lock\`
 
     To apply the safe fixes, run: npx --no lockproof check --fix
-    Checked 3 files: 2 problems; 3 locks: 1 pass, 1 wrong, 1 undecided.
+    Checked 3 files: 1 finding (and 1 related); 3 locks: 1 pass, 1 wrong, 1 undecided.
     "
   `);
 });
@@ -117,7 +117,7 @@ test('--rule runs only the named rules, also one outside the preset', async () =
   expect(await rulesOf('lockproof/no-token-in-logs', 'require-expiry')).toEqual([
     'lockproof/no-token-in-logs',
   ]);
-  expect((await check(folder, '--rule', 'require-expiry')).stdout).toBe('Checked 1 file: no problems.\n');
+  expect((await check(folder, '--rule', 'require-expiry')).stdout).toBe('Checked 1 file: no findings.\n');
 });
 
 test.each([[[]], [['--fix-dry-run']]])('no file name starts a workflow command with %j', async (flags) => {

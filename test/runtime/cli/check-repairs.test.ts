@@ -411,12 +411,13 @@ test('a repair that changes the value names the code that reads it', async () =>
   expect(finding?.byHand?.advice).toMatch(/^Repair by hand: store a new .*; other code reads .*\(line 8\)$/);
 });
 
-test('--fix recommends the renewal fix only if a lock has one', async () => {
+test('--fix mentions renewal only after it has fixed something', async () => {
   const run = async (files: Record<string, string>): Promise<string> =>
     (await check(project(['lockproof'], files), '--fix')).stdout;
   const unrenewed = withAddress(CASES.find(({ repair }) => repair === 'renewDuringWork')?.code ?? '');
-  expect(await run({ 'a.js': unrenewed })).toContain('To add renewal, run');
-  expect(await run({ ...NO_FIXES, 'a.js': unrenewed })).not.toContain('renew');
+  expect(await run({ 'a.js': WRONG })).toContain('still needs renewal');
+  expect(await run({ 'a.js': unrenewed })).not.toContain('renew');
+  expect(await run({ ...NO_FIXES, 'a.js': WRONG })).not.toContain('needs renewal');
 });
 
 test.each(["['seat:' + id]", "['seat:' + id, 'coach:' + id]"])(
@@ -570,7 +571,7 @@ test.each([
   expect(stdout).toMatch(/7 \| catch .*\n.*\n?.*goes on without the lock/);
   const { findings } = await checkJson(cwd, '--rule', 'no-unchecked-acquire');
   expect(findings.map(({ file }) => file)).toEqual(expect.arrayContaining(['a.js', 'b.js']));
-  expect(stdout).toContain(`${findings.length} problems`);
+  expect(stdout).toContain(`1 finding (and ${findings.length - 1} related)`);
 });
 
 test('two defects that one rewrite removes are one entry, and a small project has the fix of each entry', async () => {

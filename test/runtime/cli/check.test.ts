@@ -37,10 +37,10 @@ test('findings are printed with their place, and --fix fixes them', async () => 
   const before = await lockproof(['check'], { cwd: folder, env: { CI: '' } });
   expect(before).toMatchObject({ code: 1, stderr: '' });
   expect(before.stdout).toMatch(/^src\/a\.js:6:\d+ {2}error {2}lockproof\/no-blind-release\n/);
-  expect(before.stdout).toContain(' check --fix\nChecked 2 files: 2 problems; ');
+  expect(before.stdout).toContain(' check --fix\nChecked 2 files: 1 finding (and 1 related); ');
   const fixed = await check(folder, 'src', '--fix');
   expect(fixed.stdout).toMatch(
-    /^src\/a\.js:4 {2}fix {2}Give each request a token of its own\nFixed 1 file: src\/a\.js\n1 lock still does not renew, .* --rule require-renewal --fix --unsafe-fixes\nChecked 2 files: no problems; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,
+    /^src\/a\.js:4 {2}fix {2}Give each request a token of its own\nFixed 1 file: src\/a\.js\nWork that can outlast the TTL still needs renewal; see .* explain require-renewal\nChecked 2 files: no findings; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,
   );
   expect(fixed.code).toBe(0);
   expect(readFileSync(join(folder, 'src/a.js'), 'utf8')).toContain('await releaseLease(lease)');
@@ -100,13 +100,13 @@ test('a baseline leaves old findings out, also when their lines move, and no new
   const folder = project(LINTER, { 'a.js': WRONG });
   const baseline = ['--baseline', 'old.json'];
   const first = await check(folder, ...baseline);
-  expect(first.stdout).toContain('2 problems written to old.json');
+  expect(first.stdout).toContain('2 findings written to old.json');
   expect(first.code).toBe(0);
 
   writeFileSync(join(folder, 'a.js'), `// moved\n\n${WRONG}`);
   const second = await check(folder, ...baseline);
   expect(second).toMatchObject({ code: 0 });
-  expect(second.stdout).toContain('2 known problems in old.json are not shown.');
+  expect(second.stdout).toContain('2 known findings in old.json are not shown.');
 
   writeFileSync(join(folder, 'b.js'), WRONG);
   const third = await check(folder, ...baseline, '--json');
@@ -114,7 +114,7 @@ test('a baseline leaves old findings out, also when their lines move, and no new
   expect(third.code).toBe(1);
 
   writeFileSync(join(folder, 'a.js'), '');
-  expect((await check(folder, 'a.js', ...baseline)).stdout).toContain('2 known problems no longer occur');
+  expect((await check(folder, 'a.js', ...baseline)).stdout).toContain('2 known findings no longer occur');
 });
 
 test('a new baseline is no failure, in CI as anywhere', async () => {

@@ -245,7 +245,7 @@ test('the command reports while it watches, and sums up at Ctrl-C', async () => 
   expect(code).toBe(1);
   expect(stdout).toMatch(/✗ surely {2}DEL order:lock:1 by stock-2 deleted the lock that orders-1 acquired/i);
   expect(stdout).toMatch(/! · ┃ {3}– {4}the key is gone \(expected: B\)/);
-  expect(stdout).toMatch(/^order:lock:\* .*lost 2 times[^]*1 accident/m);
+  expect(stdout).toMatch(/^order:lock:\* .*lost 2 times[^]*1 finding/m);
   await until('the server has no MONITOR', async () => (await monitorsOf(orders)) === 0);
 });
 
@@ -329,7 +329,7 @@ test('keys stay text after a large value, and the dated page hides addresses', a
     expect(output).not.toContain('\u001B');
     expect(output).not.toContain('[2J\n');
   }
-  expect(page).toMatch(/<\/h1>\n<p>\d{4}-\d\d-\d\d .*\n.*3 accidents/);
+  expect(page).toMatch(/<\/h1>\n<p>\d{4}-\d\d-\d\d .*\n.*3 findings/);
   expect(page).not.toMatch(/<i>|ann@/);
 });
 

@@ -12,7 +12,7 @@ import {
   type TreeItem,
 } from 'vscode';
 import type { Location } from 'vscode-languageclient';
-import { durationIn } from '../../protocol/duration.js';
+import { durationIn } from 'eslint-plugin-lockproof/text';
 import type {
   HelperDefect,
   LockEntry,

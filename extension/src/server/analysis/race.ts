@@ -1,7 +1,7 @@
 /** Words the steps of a race and locates them, also in other files. */
 import type { LockRace } from 'eslint-plugin-lockproof';
 import { mapRange, type FileChange, type Finding, type Lock } from 'eslint-plugin-lockproof/project';
-import { durationIn } from '../../protocol/duration.js';
+import { durationIn } from 'eslint-plugin-lockproof/text';
 import type { RaceStep } from '../../protocol/messages.js';
 import { editsBetween } from './edits.js';
 import type { Context } from './projects.js';

@@ -16,7 +16,6 @@ import type { CheckOptions } from './options.js';
 import { analyzeFiles } from './pool.js';
 import { Progress, type Session } from './progress.js';
 import { findDependents, findOutsideFindings, isHidden, suppressLeftOut } from './related.js';
-import { countUnrenewed } from './renewal.js';
 import { findingId, listCalls, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 import { planShownFixes } from './shown-fixes.js';
@@ -35,8 +34,6 @@ export interface RunContext extends CheckContext {
 /** A finished run, with everything that the output formats need. */
 export interface Run extends RunContext {
   readonly result: CheckResult;
-  /** After `--fix`, the number of locks that do not renew their lease; otherwise 0. */
-  readonly unrenewed: number;
 }
 
 export async function runCheck(check: CheckContext): Promise<Run> {
@@ -86,13 +83,11 @@ export async function runCheck(check: CheckContext): Promise<Run> {
   if (plan && fix === 'write') writeReplacements([...plan.sources, ...plan.manifests], texts);
   const prunes = compared && (options.prunesBaseline || beforeFix);
   const summary = prunes ? pruneBaselines(compared, beforeFix, model) : shown.baseline;
-  const advisesRenewal = fix === 'write' && !options.rules && !terminal.json;
   const failsOnUndecided =
     options.isDefaultFailOn && analyzer.project.isRuleChosen('no-undecided-lock', process.cwd());
   return {
     ...context,
     options: failsOnUndecided ? { ...options, failOn: 'undecided' } : options,
-    unrenewed: advisesRenewal ? await countUnrenewed(result.locks, context) : 0,
     result: writesBaseline
       ? { ...shown, findings: [], baseline: writeBaseline(baseline, shown, model) }
       : { ...shown, baseline: summary },

@@ -4,6 +4,11 @@ import { help } from './help-texts.js';
 
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
+const RELATED = message({
+  en: (count: number) => (count > 0 ? ` (and ${count} related)` : ''),
+  zh: (count) => (count > 0 ? `（另有 ${count} 个相关问题）` : ''),
+});
+
 export const catalog = {
   ...help,
 
@@ -225,13 +230,13 @@ export const catalog = {
   }),
   baselineWritten: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'problem')} written to ${file}: later runs report only new ones. Commit the file, and add --require-baseline in CI.`,
+      `${plural(count, 'finding')} written to ${file}: later runs report only new ones. Commit the file, and name it as "baseline" in lockproof.config.json.`,
     zh: (file, count) =>
-      `${count} 个问题已写入 ${file}，之后只报告新问题。请提交该文件，并在 CI 中加上 --require-baseline。`,
+      `${count} 个问题已写入 ${file}，之后只报告新问题。请提交该文件，并把它写入 lockproof.config.json 的 "baseline"。`,
   }),
   baselineKnows: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'known problem')} in ${file} ${count === 1 ? 'is' : 'are'} not shown.`,
+      `${plural(count, 'known finding')} in ${file} ${count === 1 ? 'is' : 'are'} not shown.`,
     zh: (file, count) => `已隐藏 ${file} 中记录的 ${count} 个问题。`,
   }),
   newCallers: message({
@@ -253,7 +258,7 @@ export const catalog = {
   }),
   baselineFixed: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'known problem')} no longer ${count === 1 ? 'occurs' : 'occur'}: add --prune-baseline to remove ${count === 1 ? 'it' : 'them'} from ${file}.`,
+      `${plural(count, 'known finding')} no longer ${count === 1 ? 'occurs' : 'occur'}: add --prune-baseline to remove ${count === 1 ? 'it' : 'them'} from ${file}.`,
     zh: (file, count) => `基线中的 ${count} 个问题已不再出现：加上 --prune-baseline 即可从 ${file} 中删除。`,
   }),
 
@@ -301,10 +306,9 @@ export const catalog = {
     zh: (first, locks) =>
       `仍有错误：${first.join('、')}${locks > first.length ? `，另有 ${locks - first.length} 把锁` : ''}`,
   }),
-  unrenewed: message({
-    en: (locks: number, command: string) =>
-      `${plural(locks, 'lock')} still ${locks === 1 ? 'does' : 'do'} not renew, so work can outlast the TTL. To add renewal, run: ${command}`,
-    zh: (locks, command) => `仍有 ${locks} 把锁不会续期，任务可能超过 TTL。要加上续期，请运行：${command}`,
+  needsRenewal: message({
+    en: (command: string) => `Work that can outlast the TTL still needs renewal; see ${command}`,
+    zh: (command) => `可能超过 TTL 的任务仍然需要续期；见 ${command}`,
   }),
   noFixesPlanned: message({
     en: (command: string) =>
@@ -331,14 +335,16 @@ export const catalog = {
     zh: (files, counts) => `检查了 ${files} 个文件：${counts.join('；')}。`,
   }),
   noLocks: { en: 'no Redis lock found', zh: '没有找到 Redis 锁' },
-  problemCount: message({
-    en: (count: number) => (count === 0 ? 'no problems' : plural(count, 'problem')),
-    zh: (count) => (count === 0 ? '没有发现问题' : `发现 ${count} 个问题`),
+  findingCount: message({
+    en: (count: number, related: number) =>
+      count === 0 ? 'no findings' : plural(count, 'finding') + RELATED.en(related),
+    zh: (count, related) => (count === 0 ? '没有发现问题' : `发现 ${count} 个问题${RELATED.zh(related)}`),
   }),
-  newProblemCount: message({
-    en: (count: number, known: number) =>
-      `${count === 0 ? 'no new problems' : plural(count, 'new problem')}, ${known} in the baseline`,
-    zh: (count, known) => `${count === 0 ? '没有新问题' : `发现 ${count} 个新问题`}，基线中有 ${known} 个`,
+  newFindingCount: message({
+    en: (count: number, related: number, known: number) =>
+      `${count === 0 ? 'no new findings' : plural(count, 'new finding')}${RELATED.en(related)}, ${known} in the baseline`,
+    zh: (count, related, known) =>
+      `${count === 0 ? '没有新问题' : `发现 ${count} 个新问题`}${RELATED.zh(related)}，基线中有 ${known} 个`,
   }),
   lockCount: message({
     en: (pass: number, wrong: number, undecided: number, suppressed: number) =>

@@ -134,7 +134,7 @@ export const catalog = {
   },
   fine: { en: 'Locks work here.', zh: '检查通过，可以正常加锁。' },
   problems: message({
-    en: (count: number) => `${count} ${count === 1 ? 'problem' : 'problems'} for locks here.`,
+    en: (count: number) => `${count} ${count === 1 ? 'finding' : 'findings'} for locks here.`,
     zh: (count) => `发现 ${count} 个影响锁的问题。`,
   }),
 };

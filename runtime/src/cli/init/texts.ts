@@ -34,22 +34,22 @@ export const catalog = {
   }),
   offerBaseline: message({
     en: (check: string, command: string) =>
-      `To see them, run: ${check}\nFix what you can. Then let CI accept the rest and fail on new problems: ${command}`,
+      `To see them, run: ${check}\nFix what you can. Then let CI accept the rest and fail on new findings: ${command}`,
     zh: (check, command) =>
       `要查看这些问题，请运行：${check}\n请先尽量修复，再让 CI 接受剩余的问题、只对新问题报错：${command}`,
   }),
   recordBaseline: message({
     en: (file: string, count: number) =>
-      `Record ${count === 1 ? 'this problem' : `these ${count} problems`} in ${file}, so that only new ones fail?`,
+      `Record ${count === 1 ? 'this finding' : `these ${count} findings`} in ${file}, so that only new ones fail?`,
     zh: (file, count) => `把这 ${count} 个问题记入 ${file}，之后只对新问题报错吗？`,
   }),
   useBaseline: message({
-    en: (file: string) => `Let check, ESLint and the editor accept the problems in ${file}?`,
+    en: (file: string) => `Let check, ESLint and the editor accept the findings in ${file}?`,
     zh: (file) => `让 check、ESLint 和编辑器接受 ${file} 中的问题吗？`,
   }),
   baselineNamed: message({
     en: (file: string, command: string) =>
-      `check, ESLint and the editor now accept the problems in ${file}. Commit it with the configuration. To see them, run: ${command}`,
+      `check, ESLint and the editor now accept the findings in ${file}. Commit it with the configuration. To see them, run: ${command}`,
     zh: (file, command) =>
       `check、ESLint 和编辑器现在会接受 ${file} 中的问题。请把它和配置一起提交。要查看这些问题，请运行：${command}`,
   }),

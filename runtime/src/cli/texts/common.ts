@@ -7,12 +7,13 @@ export const catalog = {
   options: { en: 'Options', zh: '选项' },
   examples: { en: 'Examples', zh: '示例' },
   commands: { en: 'Commands', zh: '命令' },
+  liveTools: { en: 'Tools for a running Redis', zh: '用于运行中的 Redis 的工具' },
   more: message({
     en: (command: string) => `${command} shows its options.`,
     zh: (command) => `${command} 显示每个命令的详细说明。`,
   }),
   exits: {
-    en: 'Exit codes: 0 no problem found; 1 problems found; 2 incomplete (wrong argument, unreadable file, missing package); 130 stopped by Ctrl-C.',
+    en: 'Exit codes: 0 no findings; 1 findings; 2 incomplete (wrong argument, unreadable file, missing package); 130 stopped by Ctrl-C.',
     zh: '退出码：0 没有问题；1 有问题；2 未能完成（参数错误、文件无法读取或缺少依赖）；130 被 Ctrl-C 停止。',
   },
   common: {

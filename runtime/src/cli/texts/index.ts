@@ -12,12 +12,14 @@ import { catalog as watch } from '../watch/texts.js';
 import { catalog as common } from './common.js';
 
 /** In the order in which the help lists the commands. */
-const commands = { init, check, explain, report, prove, 'init-test': initTest, ttl, doctor, watch };
-const catalog = { ...common, ...commands };
+const commands = { init, check, explain, report };
+const liveTools = { prove, 'init-test': initTest, ttl, doctor, watch };
+const catalog = { ...common, ...commands, ...liveTools };
 
-export type CommandName = keyof typeof commands;
+export type CommandName = keyof typeof commands | keyof typeof liveTools;
 
 export const COMMAND_NAMES = Object.keys(commands) as CommandName[];
+export const LIVE_TOOL_NAMES = Object.keys(liveTools) as CommandName[];
 
 export type Texts = Localized<typeof catalog>;
 

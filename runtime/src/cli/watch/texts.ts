@@ -13,7 +13,7 @@ const times = (count: number): string => (count === 1 ? 'once' : `${count} times
 export const catalog = {
   summary: {
     en: 'find wrong locks in a running system, in any language',
-    zh: '在运行中的系统里发现锁事故，不限语言',
+    zh: '在运行中的系统里发现错误的锁，不限语言',
   },
   usage: { en: 'lockproof watch [URL] [options]', zh: 'lockproof watch [URL] [选项]' },
   about: {
@@ -50,7 +50,7 @@ export const catalog = {
   }),
   monitorDenied: message({
     en: (reply: string) =>
-      `the server refused MONITOR: ${reply}. Grant this user +monitor and +client|list, or watch a test server. Without MONITOR, observe(redis) from lockproof/testing finds these accidents inside Node programs, and lockproof ttl analyses recorded hold times`,
+      `the server refused MONITOR: ${reply}. Grant this user +monitor and +client|list, or watch a test server. Without MONITOR, observe(redis) from lockproof/testing finds wrong locks inside Node programs, and lockproof ttl analyses recorded hold times`,
     zh: (reply) =>
       `服务器拒绝执行 MONITOR：${reply}。请为该用户授予 +monitor 和 +client|list，或改为监控测试环境。无法使用 MONITOR 时，可用 lockproof/testing 的 observe(redis) 在 Node 进程内检测，用 lockproof ttl 分析持锁时长`,
   }),
@@ -167,7 +167,7 @@ export const catalog = {
   }),
   moreFindings: message({
     en: (count: number) => `${count} more like these: see --json.`,
-    zh: (count) => `另有 ${count} 起同类事故，详见 --json。`,
+    zh: (count) => `另有 ${count} 个同类问题，详见 --json。`,
   }),
   morePatterns: message({
     en: (count: number) => `${count} more key patterns: see --json.`,
@@ -197,20 +197,19 @@ export const catalog = {
   held: { en: 'held  ', zh: '持锁' },
   clean: message({
     en: (commands: number) => `No wrong lock in ${commands} commands.`,
-    zh: (commands) => `${commands} 条命令中未发现锁事故。`,
+    zh: (commands) => `${commands} 条命令中未发现错误的锁。`,
   }),
   unconfirmed: message({
-    en: (commands: number) => `No confirmed accident in ${commands} commands; some keys are undecided.`,
-    zh: (commands) => `${commands} 条命令中没有已确认的事故，部分键待确认。`,
+    en: (commands: number) => `No confirmed finding in ${commands} commands; some keys are undecided.`,
+    zh: (commands) => `${commands} 条命令中没有已确认的问题，部分键待确认。`,
   }),
   incomplete: message({
-    en: (commands: number) =>
-      `Incomplete: ${commands} commands were read, but accidents may have been missed.`,
-    zh: (commands) => `检查不完整：已读取 ${commands} 条命令，可能遗漏事故。`,
+    en: (commands: number) => `Incomplete: ${commands} commands were read, but findings may be missing.`,
+    zh: (commands) => `检查不完整：已读取 ${commands} 条命令，可能遗漏问题。`,
   }),
   found: message({
     en: (count: number, command: string) =>
-      `${count} ${count === 1 ? 'accident' : 'accidents'}. Run ${command} to find the code.`,
-    zh: (count, command) => `发现 ${count} 起事故。可运行 ${command} 定位代码。`,
+      `${count} ${count === 1 ? 'finding' : 'findings'}. Run ${command} to find the code.`,
+    zh: (count, command) => `发现 ${count} 个问题。可运行 ${command} 定位代码。`,
   }),
 };

@@ -1,14 +1,16 @@
 /** What `--fix` changed, or would change. */
 import { dirname } from 'node:path';
 import { groupBy } from '../../groups.js';
+import { formatCommand } from '../../invocation.js';
 import { unifiedDiff } from '../../lines.js';
 import { relativePath } from '../../paths.js';
 import { installingAll } from '../../project.js';
 import { singleLine, wrapped, type Style } from '../../terminal.js';
-import { findingId, type FixPlan } from '../result.js';
+import { findingId, ruleName, type FixPlan } from '../result.js';
 import type { Run } from '../run.js';
 import { formatPosition, nameLock } from './wording.js';
 
+const RENEWAL_RULE = 'require-renewal';
 const DIFF_STYLES: Readonly<Record<string, Style>> = { '+': 'green', '-': 'red', '@': 'cyan' };
 
 export function listDiffs({ sources, manifests }: FixPlan, { model }: Run): { file: string; diff: string }[] {
@@ -58,6 +60,8 @@ export function printFixes(plan: FixPlan, run: Run): void {
     return;
   }
   if (sources.length > 0) terminal.say(wrapped(check.fixed(sources.map(formatPosition)), '', terminal.width));
+  if (sources.length > 0 && !options.rules && !fixes.some((fix) => ruleName(fix) === RENEWAL_RULE))
+    terminal.say(check.needsRenewal(formatCommand('explain', RENEWAL_RULE)));
   printLeft(run);
   const install = installCommandOf(plan);
   if (install !== null) terminal.say(check.runtimeAdded(manifests.map(formatPosition), install));

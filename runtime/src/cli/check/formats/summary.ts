@@ -4,23 +4,22 @@ import { groupBy } from '../../groups.js';
 import { countChecked, countLocks, exitCodeOf, findSearchLimit, listIncomplete } from '../result.js';
 import type { Run } from '../run.js';
 import { printFixes } from './fixes.js';
-import { formatRenewalCommand, formatRerun } from './hints.js';
+import { formatRerun } from './hints.js';
 import { formatPosition } from './wording.js';
 
-export function printSummary(run: Run): void {
+/** @param entries the number of entries above, each of which may also show related findings */
+export function printSummary(run: Run, entries = run.result.findings.length): void {
   const { result, options, terminal } = run;
   printSkipped(run);
   printIncomplete(run);
   printBaseline(run);
   if (result.plan) printFixes(result.plan, run);
-  if (run.unrenewed > 0)
-    terminal.say(run.texts.check.unrenewed(run.unrenewed, formatRenewalCommand(options)));
   printNextFix(run);
 
   const { wrong, undecided } = countLocks(result, options);
   const isClean = listIncomplete(result).length + wrong + undecided === 0 && countChecked(result) > 0;
   const color = exitCodeOf(result, options) !== EXIT.fine ? 'red' : isClean ? 'green' : 'yellow';
-  terminal.say(terminal.styled(color, describeCounts(run)));
+  terminal.say(terminal.styled(color, describeCounts(run, entries)));
 }
 
 /** Offers the next kind of fix. One of a kind that this run has applied is left because it edits an excluded file. */
@@ -32,8 +31,7 @@ function printNextFix({ result, options, terminal, texts: { check } }: Run): voi
     terminal.say(check.unsafeLeft(formatRerun(options, '--fix', '--unsafe-fixes')));
 }
 
-/** Counts findings, as ESLint, the JSON and the baseline do, although one entry may show several. */
-function describeCounts({ result, options, texts: { check } }: Run): string {
+function describeCounts({ result, options, texts: { check } }: Run, entries: number): string {
   const { findings, locks, baseline } = result;
   const files = countChecked(result);
   const incomplete = listIncomplete(result);
@@ -42,18 +40,15 @@ function describeCounts({ result, options, texts: { check } }: Run): string {
   const { pass, wrong, undecided, suppressed } = countLocks(result, options);
   const hasNoLocks = locks.length + findings.length + incomplete.length === 0;
   const known = baseline?.written ?? baseline?.old ?? 0;
-  // An undecided lock may well have a problem, so only the count of locks speaks then.
+  // An undecided lock may well be wrong, so only the count of locks speaks then.
   const isOpen = findings.length + known === 0 && undecided > 0 && !options.rules;
-  const problems =
-    known > 0
-      ? check.newProblemCount(findings.length, known)
-      : isOpen
-        ? ''
-        : check.problemCount(findings.length);
+  const related = findings.length - entries;
+  const found =
+    known > 0 ? check.newFindingCount(entries, related, known) : check.findingCount(entries, related);
   return check.checked(
     files,
     [
-      hasNoLocks ? check.noLocks : problems,
+      hasNoLocks ? check.noLocks : isOpen ? '' : found,
       // With `--rule`, a lock without a finding has not passed.
       locks.length > 0 && !options.rules ? check.lockCount(pass, wrong, undecided, suppressed) : '',
       failed > 0 ? check.failedCount(failed) : '',

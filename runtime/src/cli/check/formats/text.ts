@@ -21,23 +21,25 @@ const MAX_PREVIEWS = 2;
 export async function printText(run: Run): Promise<void> {
   const { options, terminal } = run;
   // A preview prints the patch in place of the findings, so that `git apply` can read the output.
-  if (options.fix !== 'preview') {
-    if (options.listsLocks) printLocks(run);
-    const defects = await listEntries(run);
-    const previewed = defects
-      .filter(({ findings }) => findings[0].fix && findings[0].fix.kind !== 'declined')
-      .slice(0, MAX_PREVIEWS);
-    for (const defect of defects)
-      terminal.say([...(await formatDefect(defect, previewed.includes(defect), run)), ''].join('\n'));
-    const unplanned = defects.filter(({ findings }) => !findings[0].fix).length;
-    const [{ check }, command] = [run.texts, formatRerun(options, '--fix-dry-run', '--unsafe-fixes')];
-    if (unplanned > 0)
-      terminal.say(
-        `${unplanned < defects.length ? check.moreFixes(unplanned, command) : check.noFixesPlanned(command)}\n`,
-      );
-    if (!options.listsLocks) printUndecided(run);
+  if (options.fix === 'preview') {
+    printSummary(run);
+    return;
   }
-  printSummary(run);
+  if (options.listsLocks) printLocks(run);
+  const defects = await listEntries(run);
+  const previewed = defects
+    .filter(({ findings }) => findings[0].fix && findings[0].fix.kind !== 'declined')
+    .slice(0, MAX_PREVIEWS);
+  for (const defect of defects)
+    terminal.say([...(await formatDefect(defect, previewed.includes(defect), run)), ''].join('\n'));
+  const unplanned = defects.filter(({ findings }) => !findings[0].fix).length;
+  const [{ check }, command] = [run.texts, formatRerun(options, '--fix-dry-run', '--unsafe-fixes')];
+  if (unplanned > 0)
+    terminal.say(
+      `${unplanned < defects.length ? check.moreFixes(unplanned, command) : check.noFixesPlanned(command)}\n`,
+    );
+  if (!options.listsLocks) printUndecided(run);
+  printSummary(run, defects.length);
 }
 
 /** The short entries come first, so that those which need attention stand next to the findings. */
