@@ -10,6 +10,7 @@ import { evaluateString, keyPatternOf } from '../semantic/strings/evaluate.js';
 import { functionOf } from '../semantic/syntax/ast.js';
 import { durationIn, type LineOfFile, type Phrase, type Text } from '../support/text.js';
 import type { Node, SourceCode } from '../support/types.js';
+import { basename } from '../workspace/files.js';
 
 const MAX_QUOTE_LENGTH = 60;
 const MAX_NAMED_PATTERNS = 2;
@@ -90,8 +91,6 @@ export const onLine = (line: LineOfFile): Phrase => ({
   data: { line },
 });
 
-const basenameOf = (path: string): string => path.replace(/.*[\\/]/, '');
-
 /** The line of a node, with its file's name unless that is the reported file. */
 export function describeSite(node: Node, reported: SourceCode): Phrase {
   const [file, line] = [findFile(node), lineOf(node)];
@@ -99,7 +98,7 @@ export function describeSite(node: Node, reported: SourceCode): Phrase {
   return {
     en: 'in `{{name}}:{{line}}`',
     zh: ' `{{name}}:{{line}}` 处',
-    data: { name: basenameOf(file.path), line },
+    data: { name: basename(file.path), line },
   };
 }
 
@@ -109,6 +108,6 @@ export const describePlace = (
   { elsewhere }: FileLock,
 ): Phrase | null => {
   if (lockCall) return onLine(lineOf(lockCall.call));
-  const name = elsewhere === null ? undefined : basenameOf(elsewhere);
+  const name = elsewhere === null ? undefined : basename(elsewhere);
   return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
 };

@@ -70,8 +70,7 @@ export default defineRule({
   check({ file, locks, options, problemsOf, report }) {
     const ignored = problemsOf('droppedRenewal', 'swallowedLoss');
     ignored.forEach(report);
-    problemsOf('endlessRenewal', 'retakenKey').forEach(report);
-    problemsOf('lostHoldWorks').forEach(report);
+    problemsOf('endlessRenewal', 'retakenKey', 'lostHoldWorks').forEach(report);
     listAdoptedProblems(file, 'retakenKey', 'workOutsideLock').forEach(report);
     for (const { finding, ...problem } of problemsOf('releasedOnTimeout')) {
       const isDeliberate =

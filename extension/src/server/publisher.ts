@@ -7,7 +7,6 @@ import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type {
   CancellationToken,
-  Connection,
   Diagnostic,
   DocumentDiagnosticParams,
   DocumentDiagnosticReport,
@@ -32,7 +31,6 @@ const hash = (items: readonly Diagnostic[]): string =>
   createHash('sha1').update(JSON.stringify(items)).digest('base64url');
 
 export class Publisher {
-  readonly #connection: Connection;
   readonly #documents: TextDocuments<TextDocument>;
   readonly #reports: Reports;
   readonly #window: Window;
@@ -50,19 +48,14 @@ export class Publisher {
     return this.#deliverChanges(this.#documents.all(), token);
   });
 
-  constructor(
-    connection: Connection,
-    documents: TextDocuments<TextDocument>,
-    reports: Reports,
-    window: Window,
-  ) {
-    this.#connection = connection;
+  constructor(documents: TextDocuments<TextDocument>, reports: Reports, window: Window) {
     this.#documents = documents;
     this.#reports = reports;
     this.#window = window;
     documents.onDidClose(({ document }) => {
       this.#edited.delete(document);
-      if (!window.pullsDiagnostics) void connection.sendDiagnostics({ uri: document.uri, diagnostics: [] });
+      if (!window.pullsDiagnostics)
+        void window.connection.sendDiagnostics({ uri: document.uri, diagnostics: [] });
     });
   }
 
@@ -96,7 +89,7 @@ export class Publisher {
   refresh(): void {
     this.schedule.cancel();
     this.#isTyping = false;
-    if (this.#window.pullsDiagnostics) void this.#connection.languages.diagnostics.refresh();
+    if (this.#window.pullsDiagnostics) void this.#window.connection.languages.diagnostics.refresh();
     else this.schedule();
   }
 
@@ -140,8 +133,8 @@ export class Publisher {
       const id = pullsDiagnostics ? hash(diagnostics) : `${version} ${hash(diagnostics)}`;
       if (id === (this.#delivered.get(document) ?? hash([]))) continue;
       this.#delivered.set(document, id);
-      if (pullsDiagnostics) void this.#connection.languages.diagnostics.refresh();
-      else void this.#connection.sendDiagnostics({ uri, version, diagnostics });
+      if (pullsDiagnostics) void this.#window.connection.languages.diagnostics.refresh();
+      else void this.#window.connection.sendDiagnostics({ uri, version, diagnostics });
     }
   }
 }

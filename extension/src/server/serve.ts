@@ -106,7 +106,7 @@ function createSession(connection: Connection): Session {
     if (state === 'failed' || state === 'quarantined')
       connection.console.error(`Checking ${uri} failed: ${reason}`);
   });
-  const publisher = new Publisher(connection, documents, reports, window);
+  const publisher = new Publisher(documents, reports, window);
   const scan = new Scan(threads, window);
   const session = { connection, documents, threads, window, reports, replays, publisher, scan };
   return session;

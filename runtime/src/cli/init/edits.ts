@@ -4,8 +4,6 @@ import { hunksBetween } from '../lines.js';
 import { relativePath } from '../paths.js';
 import type { Terminal } from '../terminal.js';
 
-export type { Edit };
-
 export interface TextChange {
   readonly path: string;
   /** Null for a new file. */

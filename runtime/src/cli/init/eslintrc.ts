@@ -1,5 +1,5 @@
 /** Adds the rules to an `.eslintrc`, in JSON or CommonJS. */
-import type { Edit } from './edits.js';
+import type { Edit } from 'eslint-plugin-lockproof/project';
 import { append, nameOf, type Node } from './syntax.js';
 
 export const propertyOf = (object: Node, name: string): Node | undefined =>

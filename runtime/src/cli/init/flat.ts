@@ -1,5 +1,5 @@
 /** Adds the rules to an `eslint.config` file. */
-import type { Edit } from './edits.js';
+import type { Edit } from 'eslint-plugin-lockproof/project';
 import { append, exported, type Node } from './syntax.js';
 
 const entryOf = (name: string): string => `lockproof.configs.${name}`;

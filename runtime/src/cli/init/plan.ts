@@ -1,12 +1,13 @@
 /** Chooses the configuration file that `init` writes, and computes its new text. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { Edit } from 'eslint-plugin-lockproof/project';
 import { tryOrNull } from '../errors.js';
 import { createEslint, findEslintConfig, readsEslintrc, type ConfigKind } from '../eslint.js';
 import { ancestorsOf, findRepository, readOrEmpty } from '../paths.js';
 import { PLUGIN, type Model } from '../plugin.js';
 import { findPackage } from '../project.js';
-import { apply, type Edit } from './edits.js';
+import { apply } from './edits.js';
 import { addToEslintrc, propertyOf } from './eslintrc.js';
 import { addToFlat, newConfig } from './flat.js';
 import { exported, type Node } from './syntax.js';

@@ -1,5 +1,5 @@
 /** Queries on the syntax tree of an ESLint configuration. */
-import type { Edit } from './edits.js';
+import type { Edit } from 'eslint-plugin-lockproof/project';
 
 /** An ESTree node with untyped fields. */
 export interface Node {

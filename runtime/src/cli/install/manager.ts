@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, win32 } from 'node:path';
 import { parseManifest, RUNTIME } from '../manifest.js';
 import { ancestorsOf, readOrEmpty } from '../paths.js';
-import { installingAll } from '../project.js';
+import { managerOf } from '../project.js';
 
 type System = Pick<NodeJS.Process, 'env' | 'platform'>;
 
@@ -16,7 +16,7 @@ export function findInstallObstacle(manifest: string): 'badManifest' | 'noManage
   } catch {
     return 'badManifest';
   }
-  const [manager = ''] = installingAll(dirname(manifest)).split(' ');
+  const manager = managerOf(dirname(manifest));
   return listProgramPaths(manager, process).some((path) => existsSync(path)) ? null : 'noManager';
 }
 
