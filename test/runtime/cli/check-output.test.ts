@@ -30,7 +30,7 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock says 
            |                  (require-unique-token)
          6 | try { await work(); } finally { await redis.del(key); }
            |                                       ^^^^^^^^^^^^^^ release
-      If A loses the lock acquired on line 4 to B, A deletes B's lock here.
+      If request A outlives the 8 s TTL and request B acquires the lock on line 4, A deletes B's lock here.
       Fix with --fix: Give each request a token of its own
          + | import { releaseLease, tryAcquireLease } from 'lockproof';
          - |   const ok = await redis.set(key, 'locked', 'PX', 8000, 'NX');
