@@ -98,7 +98,7 @@ it('the half that is wrong is reported, with the file of the other', () => {
   expect(told(started(KEY, "'locked'"), comparing)).toEqual([
     [
       expect.stringMatching(
-        /^lockproof\/require-unique-token: .* A's release in `finish.ts` deletes B's lock/,
+        /^lockproof\/require-unique-token: .* its release in `finish.ts` deletes request B's lock/,
       ),
     ],
     [],
@@ -271,13 +271,13 @@ it.each(ways)(
     expect(taken.messages['finish.ts']).toMatchObject([
       {
         ruleId: 'lockproof/no-blind-release',
-        message: expect.stringContaining(`acquired in \`${take}\``) as string,
+        message: expect.stringContaining(`acquires the lock in \`${take}\``) as string,
       },
     ]);
     expect(deleted.messages[end]).toMatchObject([
       {
         ruleId: 'lockproof/no-blind-release',
-        message: expect.stringContaining('acquired in `start.ts`') as string,
+        message: expect.stringContaining('acquires the lock in `start.ts`') as string,
       },
     ]);
   },

@@ -82,5 +82,5 @@ func Lock(ctx context.Context, rdb *redis.Client, id string) (bool, error) {
   });
   const { stdout } = await check(folder);
   expect(stdout).toMatch(/^end\.js:3:\d+ {2}error {2}lockproof\/no-blind-release$/m);
-  expect(stdout).toContain('acquired in `take.go`');
+  expect(stdout).toContain('acquires the lock in `take.go`');
 });
