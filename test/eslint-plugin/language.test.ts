@@ -2,7 +2,7 @@
 import type { Linter } from 'eslint';
 import { expect, test } from 'vitest';
 import { messagesOf } from './pages/lint-block.js';
-import { readPage, type Block } from './pages/page.js';
+import { readExamples, type Block } from './pages/page.js';
 import { SUGGESTIONS } from '../../eslint-plugin/src/fixes/titles.js';
 import { plugin } from './plugin.js';
 
@@ -29,7 +29,7 @@ test('what a menu offers fits on one line, and shows no signs that only a render
 });
 
 test.each(Object.keys(plugin.rules))('%s', (rule) => {
-  const blocks = readPage(rule, 'en').blocks.filter(({ kind }) => kind === 'wrong');
+  const blocks = readExamples(rule).filter(({ kind }) => kind === 'wrong');
   expect(blocks).not.toEqual([]);
   for (const block of blocks) {
     const english = messagesOf(inLanguage(block, 'en'), rule);

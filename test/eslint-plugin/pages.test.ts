@@ -1,7 +1,7 @@
-/** Every example on a rule page is linted, and every diff is compared with the real fix. */
+/** Every example of a rule, on its page or in `fixtures/rule-examples`, is linted, and every diff is compared with the real fix. */
 import { describe, expect, test } from 'vitest';
 import { checkClaim, reportNamed } from './pages/claim.js';
-import { readPage, type Page } from './pages/page.js';
+import { readExamples, readPage, type Page } from './pages/page.js';
 import { plugin, ruleNamed } from './plugin.js';
 
 const RULES = Object.keys(plugin.rules);
@@ -33,7 +33,8 @@ const codeOf = ({ blocks }: Page): string[] =>
 
 describe.each(RULES)('%s', (rule) => {
   const page = readPage(rule, 'en');
-  const { headings, blocks } = page;
+  const { headings } = page;
+  const blocks = readExamples(rule);
   const { meta } = ruleNamed(rule);
   const options = Object.keys((meta?.defaultOptions?.[0] ?? {}) as Record<string, unknown>);
 
@@ -50,15 +51,16 @@ describe.each(RULES)('%s', (rule) => {
     ]);
   });
 
-  test.each(blocks)('line $line: $info', (block) => {
+  test.each(blocks)('$name', (block) => {
     checkClaim(block, rule);
   });
 
-  test('shows correct code, which `explain` prints, and code that is not reported', () => {
-    expect(blocks.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['right', 'silent']));
+  test('shows wrong code and correct code, which `explain` prints, and has an example that is not reported', () => {
+    expect(page.blocks.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['wrong', 'right']));
+    expect(blocks.map(({ kind }) => kind)).toContain('silent');
   });
 
-  test('shows every report of the rule', () => {
+  test('has an example of every report of the rule', () => {
     const shown = blocks.flatMap(({ claims }) =>
       claims.map((claim) => reportNamed(claim, rule).split('@')[0]),
     );

@@ -107,8 +107,8 @@ test('the database refuses a second sale of a seat, whatever Redis has said', as
   await expect(confirm(redis, db, second, 'bob')).rejects.toThrow(/one_sale_per_seat/);
 });
 
-test('the manual shows this code', () => {
+test('the manual shows this table', () => {
   const withoutComments = (code: string): string => code.replaceAll(/^ *(?:\/\/|\/\*\*).*\n/gm, '').trim();
   const blocks = readPage('runtime/docs/holds.md').blocks.map(({ code }) => withoutComments(code));
-  expect(blocks).toEqual([read('schema.sql'), read('seat-holds.ts')].map(withoutComments));
+  expect(blocks).toEqual([withoutComments(read('schema.sql'))]);
 });

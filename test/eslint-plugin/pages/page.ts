@@ -47,6 +47,15 @@ export function readPage(rule: string, language: 'en' | 'zh'): Page {
   return page;
 }
 
+/** The blocks of a rule's English page, and then the examples of what that page says only in words. */
+export function readExamples(rule: string): Block[] {
+  const { blocks } = readPage(rule, 'en');
+  const file = `${rule}.txt`;
+  const text = readFileSync(join(import.meta.dirname, '../fixtures/rule-examples', file), 'utf8');
+  const { fences } = readMarkdown(file, text);
+  return [...blocks, ...fences.map((fence) => blockOf(fence, `${file}:${fence.line}`, blocks))];
+}
+
 function blockOf(code: Fence, place: string, before: Block[]): Block {
   const name = `${place} ${code.info}`;
   const [, second, ...words] = code.info.split(' ');

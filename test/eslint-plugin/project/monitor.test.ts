@@ -294,13 +294,16 @@ async function deleteIfOwner(key, owner) { return (await redis.eval(UNLOCK, 1, k
   expect(await judge(files)).toMatch(/sparesSuccessor refuted by deleteAfterLost ship.js:5/);
 });
 
-test.each(['docs/verdicts.md', 'docs/verdicts.zh-CN.md'])('%s lists every assumption', (path) => {
-  const page = readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
-  const assumptions = Object.entries(BASES).flatMap(([name, { kind }]) =>
-    kind === 'assumption' ? name : [],
-  );
-  expect(assumptions.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
-});
+test.each(['runtime/docs/reference.md', 'runtime/docs/reference.zh-CN.md'])(
+  '%s lists every assumption',
+  (path) => {
+    const page = readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
+    const assumptions = Object.entries(BASES).flatMap(([name, { kind }]) =>
+      kind === 'assumption' ? name : [],
+    );
+    expect(assumptions.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
+  },
+);
 
 test.each([
   ['blindDelete', 'try { return await SCRIPT; } catch { return redis.del(key); }'],
