@@ -10,9 +10,6 @@ import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, EffectKind, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 
-export const causes = ({ effects }: Command, ...kinds: readonly EffectKind[]): boolean =>
-  effects.some(({ kind }) => kinds.includes(kind));
-
 /** True for a delete that has not found its key, or whose comparison has failed. */
 export const failsToDelete = ({ effects }: Command): boolean =>
   effects.some(({ attempted }) => attempted === 'delete');

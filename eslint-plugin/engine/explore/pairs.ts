@@ -57,6 +57,9 @@ function runPair({ trace: { context, plan: first }, partner }: Pair, unreached: 
   const plan: Plan = {
     ...first,
     steps: [...first.steps, partner.step],
+    compared: partner.trace.commands
+      .filter(comparesToken)
+      .flatMap(({ effects }) => effects.map(({ key }) => patternOf(key))),
     branchOverrides: new Map([...(first.branchOverrides ?? []), ...(second.branchOverrides ?? [])]),
     isolated: [first, second].some(({ isolated }) => isolated),
   };

@@ -185,7 +185,16 @@ const originOf = (step: Step | undefined): object | undefined =>
   step && 'entry' in step ? step.entry : step;
 
 const faultSignature = once(
-  ({ interleaving, overlap, preheld, absent, outage, failingCall, isolated = false }: Plan): string =>
+  ({
+    interleaving,
+    overlap,
+    preheld,
+    absent,
+    outage,
+    failingCall,
+    compared,
+    isolated = false,
+  }: Plan): string =>
     [
       interleaving?.at,
       interleaving?.when,
@@ -199,6 +208,7 @@ const faultSignature = once(
       absent?.key.id,
       failingCall,
       outage,
+      compared?.join(' '),
       isolated,
     ].join(),
 );

@@ -1,13 +1,12 @@
 /** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
 import { commonCall } from '../checkers/section/section.js';
 import { idOfVariables } from '../classify/stored-value.js';
-import { causes } from '../classify/trace-queries.js';
 import { callStack, isPartOfAcquire, readBeforeAcquire, stepIndexOf } from '../explore/key-context.js';
 import { execute, type Plan, type Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
 import { hasFresh } from '../interpreter/values.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, Effect, Ttl } from '../models/redis/server.js';
+import { causes, type Command, type Effect, type Ttl } from '../models/redis/server.js';
 import { childrenOf, type Node } from '../syntax.js';
 import { isInHandler, listOutcome, type Handler } from './handlers.js';
 

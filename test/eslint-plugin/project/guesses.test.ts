@@ -180,3 +180,10 @@ try { await save(id, lost.signal); } finally { ${stop} await free(key, token); }
     'is never stopped': [renewing('lost.abort();', ''), /^wrong/],
   });
 });
+
+judgeEach({
+  'a DEL of a related key beside the release is no release': [
+    project(WORK, HELPERS.replace('free(key, token) {', "$& await redis.del(key + ':progress');")),
+    'pass',
+  ],
+});

@@ -2,7 +2,7 @@
 import { enclosingHandler, isHeartbeat } from '../../classify/behaviour.js';
 import { replayExpiry } from '../../classify/key-on-path.js';
 import { isClockReading } from '../../classify/stored-value.js';
-import { causes, namesKey } from '../../classify/trace-queries.js';
+import { namesKey } from '../../classify/trace-queries.js';
 import { isToken } from '../../explore/candidates.js';
 import { eventIds } from '../../explore/contended-run.js';
 import { readsValue } from '../../explore/control-dependence.js';
@@ -27,7 +27,7 @@ import { leavesOf, somePart, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
 import { someInput } from '../../models/databases/queries.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
+import { causes, type Command, type KeyState } from '../../models/redis/server.js';
 import { contains, lastName } from '../../syntax.js';
 import { listOpaqueTests } from '../excludes/opaque-guards.js';
 import { findGuess } from '../guesses/index.js';

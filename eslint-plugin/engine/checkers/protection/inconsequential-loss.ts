@@ -2,7 +2,6 @@
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { hasCall } from '../../classify/behaviour.js';
 import { isInCatch } from '../../classify/success-path.js';
-import { causes } from '../../classify/trace-queries.js';
 import { catchAround } from '../../explore/failures.js';
 import {
   callStack,
@@ -15,7 +14,7 @@ import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { isWrite, queriesOf } from '../../models/databases/queries.js';
 import { msOfTtl } from '../../models/redis/commands.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
+import { causes, type Command, type KeyState } from '../../models/redis/server.js';
 import {
   ancestorsInFunction,
   ancestorsOf,

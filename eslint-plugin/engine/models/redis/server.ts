@@ -40,6 +40,8 @@ export interface PreheldKey {
 }
 
 export interface ServerFaults {
+  /** The patterns of the keys whose token a later step compares. Its other keys are data, and do not stand for these. */
+  readonly compared?: readonly string[];
   readonly interleaving?: Interleaving;
   readonly preheld?: PreheldKey;
   /** A key that a command finds missing. What a key holds is otherwise unknown until the run has written it. */
@@ -195,7 +197,7 @@ export class Server {
     const pattern = patternOf(key);
     return (
       others.find((keyState) => keyState.pattern === pattern) ??
-      others.find((keyState) => mayAlias(keyState.pattern, pattern)) ??
+      others.find((held) => !this.plan.compared?.includes(held.pattern) && mayAlias(held.pattern, pattern)) ??
       null
     );
   }

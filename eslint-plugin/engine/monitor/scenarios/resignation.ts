@@ -2,12 +2,11 @@
 import { findUnsentRelease, isNeverMentioned } from '../../checkers/releases/scripts.js';
 import { describeOrder, type Section } from '../../checkers/section/section.js';
 import { runsAtExit } from '../../classify/behaviour.js';
-import { causes } from '../../classify/trace-queries.js';
 import { comparesToken, hasSameCalls } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
+import { causes, type Command } from '../../models/redis/server.js';
 import { isFunction } from '../../syntax.js';
 import type { Outcome } from '../invariant.js';
 import { judgeSuccessor } from '../spares-successor.js';
