@@ -169,6 +169,34 @@ describe('a baseline without references', () => {
     expect(await check(cwd)).toMatchObject({ code });
   });
 
+  test('covers the release of another key by the entry that quotes its call', async () => {
+    const { cwd, read, write } = await record({
+      'locks.js': `${CLIENT}export const lock = (key, token) => redis.set(key, token, 'EX', 600, 'NX');
+export async function unlock(key, token) {
+  await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end", 1, 'old:' + key, token);
+}
+${section('ship').replace('const key', 'const token = crypto.randomUUID(), key').replaceAll('(key)', '(key, token)')}`,
+    });
+    const { findings } = JSON.parse(read(FILE)) as { findings: { messageId: string }[] };
+    const moved = findings.find(({ messageId }) => messageId === 'otherKeyReleased');
+    expect(moved).toMatchObject({ within: 'unlock' });
+    const atCaller = {
+      code: 'await unlock(key, token);',
+      expression: 'unlockkeytoken',
+      within: 'ship',
+      key: null,
+      references: undefined,
+    };
+    write(
+      FILE,
+      JSON.stringify({
+        version: 2,
+        findings: findings.map((entry) => (entry === moved ? { ...entry, ...atCaller } : entry)),
+      }),
+    );
+    expect(await check(cwd)).toMatchObject({ code: 0 });
+  });
+
   test("covers a helper's findings by the entries at its caller, in a run over any files", async () => {
     const { cwd, read, write, lint } = await record({ 'locks.js': PLAIN, 'ship.js': CALLERS['ship.js'] });
     write(

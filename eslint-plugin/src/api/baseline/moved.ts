@@ -4,6 +4,7 @@ import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
 import { isSamePlace, type BareFinding, type Candidate, type Findings } from './candidates.js';
 import type { Entry } from './format.js';
+import { containsWords } from '../../workspace/words.js';
 
 export const mayStandFor = ({ rule, references }: Entry, finding: Pick<BareFinding, 'rule'>): boolean =>
   !references && rule === finding.rule;
@@ -27,9 +28,17 @@ export function claimAtCallers(
       .flatMap(({ uses }) => uses)
       .filter(({ path, within }) => path === finding.path && within !== null && within === finding.within),
   ];
-  const through = fragments
-    .flatMap(({ helperCalls }) => helperCalls)
-    .filter(({ reaches }) => reaches.some((call) => places.some((place) => overlaps(call, place))));
+  // The release of a wrong key is no call of its lock, but the entry quotes it.
+  const quoting = entries.filter(
+    ({ messageId, code }) =>
+      messageId === finding.messageId && !!finding.within && containsWords(code, finding.within),
+  );
+  const comesToFinding = (call: HelperCall): boolean => {
+    const inHelper = call.reaches.filter(({ path }) => path === finding.path);
+    const isQuoted = quoting.some((entry) => entry.file === call.path && isInFunction(entry, call));
+    return inHelper.some((step) => isQuoted || places.some((place) => overlaps(step, place)));
+  };
+  const through = fragments.flatMap(({ helperCalls }) => helperCalls).filter(comesToFinding);
   const locks = [...groupBy(through, ({ anchor }) => [anchor.path, anchor.range].join()).values()];
   const claims: Entry[] = [];
   const known = new Set<HelperCall>();
