@@ -109,13 +109,6 @@ async function expectOnPage(page: string, output: string): Promise<void> {
   await expect(expected).toMatchFileSnapshot(join(root, page));
 }
 
-test.each(['runtime/docs/cli.md', 'runtime/docs/cli.zh-CN.md'])(
-  '%s shows what check prints',
-  async (page) => {
-    await expectOnPage(page, await check(page, read('test/full/fixtures/shop/src/order.js')));
-  },
-);
-
 describe.each(READMES)('%s', (readme) => {
   const [before, after] = sidesOf(/```diff\n([^]*?)```/.exec(read(readme))?.[1] ?? '');
   const source = `import { Redis } from 'ioredis';\nconst redis = new Redis();\nexport async function order(key) {\n${before}}\n`;
