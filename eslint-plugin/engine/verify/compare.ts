@@ -66,7 +66,8 @@ export class PathComparison {
       const [was, is] = [this.observe(before, fault), this.observe(after, faults[index] ?? null)];
       if (haveSameEffects(was, is) || this.tookRenewalForOwnership(fault, was)) continue;
       const withoutNewLogs = is.filter(({ isNewLog }) => !isNewLog);
-      if (haveSameEffects(was, withoutNewLogs) && this.worksWithoutLock(fault, was, alone)) continue;
+      const onlyWarns = haveSameEffects(was, withoutNewLogs);
+      if (onlyWarns && (this.worksWithoutLock(fault, was, alone) || this.endedLostTerm(fault))) continue;
       // After a loop that was cut short, the result may be the reply of a release that rightly deletes nothing.
       const differsInResult = haveSameEffects(withoutResult(was), withoutResult(withoutNewLogs));
       if (differsInResult && doesUsualWork(was, alone) && this.retriesAcquire(fault)) continue;
@@ -121,6 +122,23 @@ export class PathComparison {
     });
     const asHolder = { steps: fault.steps ?? this.before.plan.steps };
     return !!didRenew && !renews && haveSameEffects(refused, this.observe(this.before, asHolder));
+  }
+
+  /**
+   * True if the old code deleted B's key in another call than the one that was refused, as a deposed leader's shutdown does beside its
+   * election. That is the race itself, so a warning is true there too.
+   */
+  private endedLostTerm(fault: Fault): boolean {
+    if (!fault?.interleaving) return false;
+    const commands = this.listCommands(withFault(this.before, fault));
+    const refusals = commands.filter((one) => causes(one, 'refused'));
+    const deletes = commands.filter(({ effects }) =>
+      effects.some(({ kind, holder }) => kind === 'delete' && holder === 'B'),
+    );
+    const isApart = (one: Command): boolean =>
+      callStack(one).some(({ repeat }) => repeat !== undefined) &&
+      !refusals.flatMap((refusal) => commonCall(refusal, one) ?? []).some(isInRequest);
+    return refusals.length > 0 && deletes.length > 0 && deletes.every(isApart);
   }
 
   private retriesAcquire(fault: Fault): boolean {
