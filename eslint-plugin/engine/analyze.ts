@@ -27,10 +27,15 @@ const STANDALONE_HOST: Host = { path: '', resolve: () => null, names: NO_NAMES }
  * Finds the locks of a program and their defects.
  *
  * @param host the surrounding project; without one, every import is unknown
+ * @param earlier a result for the same tree and imports, whose runs need not be repeated
  */
-export function analyze(program: Program, host: Host = STANDALONE_HOST): AnalysisResult {
+export function analyze(
+  program: Program,
+  host: Host = STANDALONE_HOST,
+  earlier?: AnalysisResult,
+): AnalysisResult {
   if (isLockFree(program, host)) return EMPTY_RESULT;
-  const context = createContext(program, host);
+  const context = createContext(program, host, earlier?.traces[0]?.context);
   const paths = explore(context);
   const skips = new Set<Defect>(defectsWith('followUp').filter((defect) => host.isUnreported?.(defect)));
   const result = checkPaths(context, paths, { known: new Set(), skips });

@@ -73,6 +73,8 @@ export interface AnalysisContext extends Omit<Host, 'resolve' | 'receivers'> {
   readonly receivers: Receivers;
   /** The traces so far, by their first step. Many checks ask for the same run. */
   readonly runs: Map<object | undefined, Trace[]>;
+  /** The traces of an earlier analysis of the same tree. What other files say of its locks changes no run. */
+  readonly earlier: readonly Trace[];
 }
 
 /** The engine's view of the surrounding project. */
@@ -127,10 +129,11 @@ export interface CrossFileFacts {
   readonly lifetimes?: ReadonlyMap<string, 'hold' | 'leadership'>;
 }
 
-export function createContext(program: Program, host: Host): AnalysisContext {
-  const files = new ScannedFiles(program, host);
-  const receivers = new Receivers(files, host.receivers);
-  return { ...host, program, files, receivers, budget: new Budget(), runs: new Map() };
+export function createContext(program: Program, host: Host, previous?: AnalysisContext): AnalysisContext {
+  const files = previous?.files ?? new ScannedFiles(program, host);
+  const receivers = previous?.receivers ?? new Receivers(files, host.receivers);
+  const earlier = [...(previous?.runs.values() ?? [])].flat();
+  return { ...host, program, files, receivers, earlier, budget: new Budget(), runs: new Map() };
 }
 
 export function startRun(
@@ -145,28 +148,44 @@ export function startRun(
 /** Runs a plan, or returns the trace of an equal plan that has run before. */
 export function execute(context: AnalysisContext, plan: Plan): Trace {
   const start = originOf(plan.steps[0]);
-  const earlier = context.runs.get(start) ?? [];
-  const cached = earlier.find((trace) => isSamePlan(trace.plan, plan));
+  const own = context.runs.get(start) ?? [];
+  const cached = own.find((trace) => isSamePlan(trace.plan, plan));
   if (cached) return cached;
+  const earlier = context.earlier.find((trace) => isSamePlan(trace.plan, plan, isSameEntry));
+  const trace = earlier ? { ...earlier, context, plan } : runPlan(context, plan);
+  context.budget.charge(trace.run.steps + trace.run.hiddenSteps);
+  context.runs.set(start, [...own, trace]);
+  return trace;
+}
+
+function runPlan(context: AnalysisContext, plan: Plan): Trace {
   context.checkCancelled?.();
   const { module, environment, run } = startRun(context, plan);
   const { server, opaqueCalls } = environment;
   const stepResults = plan.process
     ? runProcess(plan.steps, plan.process, module, environment)
     : runSteps(plan, module, environment);
-  context.budget.charge(run.steps + run.hiddenSteps);
+
   const { events, stopped } = run;
   const { commands } = server;
   const trace: Trace = { context, plan, run, events, commands, server, opaqueCalls, stepResults, stopped };
-  context.runs.set(start, [...earlier, trace]);
+
   context.onRun?.(trace);
   return trace;
 }
 
-const isSamePlan = (a: Plan, b: Plan): boolean =>
+const isSameStep = (a: Step, b: Step | undefined): boolean => originOf(a) === originOf(b);
+
+/** Each analysis makes its own entries. */
+function isSameEntry(a: Step, b: Step | undefined): boolean {
+  if (!b || !('entry' in a) || !('entry' in b)) return false;
+  return a.entry.node === b.entry.node && a.entry.name === b.entry.name && a.entry.owner === b.entry.owner;
+}
+
+const isSamePlan = (a: Plan, b: Plan, isSame = isSameStep): boolean =>
   faultSignature(a) === faultSignature(b) &&
   a.steps.length === b.steps.length &&
-  a.steps.every((step, index) => originOf(step) === originOf(b.steps[index])) &&
+  a.steps.every((step, index) => isSame(step, b.steps[index])) &&
   a.branchOverrides?.size === b.branchOverrides?.size &&
   [...(a.branchOverrides ?? [])].every(([id, value]) => b.branchOverrides?.get(id) === value) &&
   originOf(a.meanwhile?.step) === originOf(b.meanwhile?.step) &&

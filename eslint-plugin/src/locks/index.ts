@@ -103,8 +103,8 @@ export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
   readonly at: (node: Node) => FileLock | null;
 }
 
-export function findLocks(file: FileFacts, host: Host): Locks {
-  const analysis = analyze(file.sourceCode.ast, host);
+export function findLocks(file: FileFacts, host: Host, earlier?: Locks): Locks {
+  const analysis = analyze(file.sourceCode.ast, host, earlier?.analysis);
   const commands = listCommands(analysis);
   const byCall = new Map<Node, Command[]>();
   for (const { command } of commands) for (const call of command.callStack) addTo(byCall, call, command);

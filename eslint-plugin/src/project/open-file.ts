@@ -34,8 +34,8 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
     return () => track(own, memoized);
   };
   const localHost = lazy(() => createHost(model, source));
-  const analyze = (given: Host): Locks => {
-    const found = findLocks(facts(), given);
+  const analyze = (given: Host, earlier?: Locks): Locks => {
+    const found = findLocks(facts(), given, earlier);
     model.retain(path, found.analysis.traces);
     return found;
   };
@@ -55,7 +55,7 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
   const locks = tracked((): Locks =>
     withHelperDefects(
       file,
-      withoutUnusedFallbacks(file, host() === localHost() ? localLocks() : analyze(host())),
+      withoutUnusedFallbacks(file, host() === localHost() ? localLocks() : analyze(host(), localLocks())),
     ),
   );
   const file: OpenFile = {
