@@ -11,6 +11,7 @@ import {
   comparesToken,
   countOccurrences,
   hasEffect,
+  isAfterScan,
   isPartOfAcquire,
   readsKey,
   stepIndexOf,
@@ -169,9 +170,10 @@ const isHookOfUnreadCode = ({ fn, site, repeat, background }: Activation): boole
   site?.type === 'CallExpression' &&
   (fn?.parent.type === 'Property' || site.arguments.findIndex((given) => given === fn) > 0);
 
-/** After failed work, or none, a loss has no consequence. */
+/** After failed work, or none, a loss has no consequence. Nor has it for a sweep of all keys that an owner may still hold. */
 const needsResult = (release: Command, { baselineTrace, keyState, skips, traces }: KeyContext): boolean =>
   !skips.has('uncheckedRelease') &&
+  !isAfterScan(release, baselineTrace) &&
   !baselineTrace.plan.failingCall &&
   !isReleasedWithoutWork(baselineTrace, keyState, release) &&
   !backsOut(baselineTrace, keyState, release) &&

@@ -22,6 +22,7 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   blindRenew: ['compareThenRenew'],
   businessValue: ['sharedToken'],
   compareThenRenew: ['checkThenSet'],
+  droppedRenewal: ['uncheckedAcquire'],
   failedRelease: ['otherKeyReleased', 'otherValueCompared'],
   failingRelease: ['blindDelete', 'compareInClient', 'deleteAfterLost', 'uncheckedRelease'],
   missingExpiry: ['nonAtomicExpiry'],

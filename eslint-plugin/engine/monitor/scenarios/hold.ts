@@ -115,7 +115,7 @@ const followsAll = (): boolean => true;
 
 /**
  * The check of the hold may lie in a function of the project, which runs skip unless it leads to a lock command. So the
- * request is run again with all of its code. That run guesses at much more, and therefore reports nothing. Null if it does not finish.
+ * request is run again with all of its code. Null if it does not finish.
  */
 function judgeWholeRequest({ trace, keyState, release }: Ending, path: Section): Outcome[] | null {
   const { context, plan } = trace;
@@ -130,5 +130,5 @@ function judgeWholeRequest({ trace, keyState, release }: Ending, path: Section):
     return ending && judgeWork(ending, runLate(ending), path);
   };
   const [outcome] = context.budget.spend(trace, STEPS_FOR_WHOLE_REQUEST, judge) ?? [];
-  return outcome ? ['gap' in outcome ? { ...outcome, report: undefined } : outcome] : null;
+  return outcome ? [outcome] : null;
 }
