@@ -35,7 +35,14 @@ import {
   storesOwner,
 } from './stored-value.js';
 import { tracesWithKey } from './trace-index.js';
-import { commandsOfStep, commandsWith, listTestsOf, passesToCall, stepOf } from './trace-queries.js';
+import {
+  commandsOfStep,
+  commandsWith,
+  listTestsOf,
+  passesToCall,
+  settledResult,
+  stepOf,
+} from './trace-queries.js';
 
 /** True if the stored value is read back and passed to other code, like a price or a ticket. */
 export function isValueUsed({ baselineTrace, uses, keyState }: Facts): boolean {
@@ -296,8 +303,8 @@ export function isFirstTimestamp(facts: Facts): boolean {
 }
 
 /** True if the function that sends a command returns a number or text that is made from a value. */
-function returns({ activation: { result } }: Command, value: Value): boolean {
-  const given = result?.kind === 'promise' ? result.value : result;
+function returns({ activation }: Command, value: Value): boolean {
+  const given = settledResult(activation);
   return !!given && given.kind !== 'object' && derivesFrom(given, value);
 }
 

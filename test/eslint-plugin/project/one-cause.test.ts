@@ -237,3 +237,9 @@ export class Billing { bill(user, db) { return withUserLock(${argument}, () => d
     expect((await summarize('bill.js')).locks).toMatchObject([{ key: 'nameOf(owner)' }]);
   },
 );
+
+test('the callers of a wrapper that drops a Redis error stay undecided', async () => {
+  const take = `async function take(key, token, ttl) { let reply; try { reply = await ${SET}; } catch { return false; } if (!reply) throw new Error('busy'); return true; }`;
+  const files = { 'locks.js': wrapper({ acquire: 'await take(key, token, ttl);' }) + take, ...CALLERS };
+  expect(await judge(files)).toEqual({ findings: [], verdicts: ['undecided'] });
+});

@@ -1,4 +1,5 @@
 /** Reports a handler that turns a Redis error at the acquire into the result of a successful one. */
+import { settledResult } from '../../classify/trace-queries.js';
 import { listGuardedCalls } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
 import { callStack, type LockContext } from '../../explore/key-context.js';
@@ -14,7 +15,6 @@ import {
   someNode,
   type Node,
 } from '../../syntax.js';
-import { settledResult } from '../releases/rejecting-release.js';
 import { isDetached } from '../section/promise-use.js';
 
 export function checkErrorAsAcquired(lock: LockContext): void {

@@ -2,7 +2,8 @@
 import { catchAround } from '../../explore/failures.js';
 import { callStack, findRetry, hasEffect, type LockContext } from '../../explore/key-context.js';
 import { callsReturningReply } from '../../explore/reply-flow.js';
-import { isResultDiscarded } from '../../syntax.js';
+import type { Activation } from '../../interpreter/scope.js';
+import { contains, isResultDiscarded } from '../../syntax.js';
 
 /** Working without the lock while Redis is down may be intended, so the lock is left undecided. */
 export function checkIgnoredFailure({ keyState, contended, uses, replay, restOn }: LockContext): void {
@@ -10,7 +11,10 @@ export function checkIgnoredFailure({ keyState, contended, uses, replay, restOn 
   const helpers = callStack(acquire).filter(
     (call) => !uses.some((use) => hasEffect(use, 'delete') && callStack(use.command).includes(call)),
   );
-  if (!catchAround(acquire.site) || !helpers.some(({ site }) => site && isResultDiscarded(site))) return;
+  // A `withLock` of another file gets this fault in its own analysis, and its callers inherit the gap.
+  const dropsResult = ({ site, caller }: Activation): boolean =>
+    !!site && !!caller && isResultDiscarded(site) && (caller.module.tag === '' || helpers.includes(caller));
+  if (!catchAround(acquire.site) || !helpers.some(dropsResult)) return;
   const trace = replay({ outage: [acquire.number, acquire.number + 1] });
   const failed = trace.commands[acquire.number];
   const site = failed && callsReturningReply(acquire, failed).at(-1)?.site;
@@ -19,5 +23,5 @@ export function checkIgnoredFailure({ keyState, contended, uses, replay, restOn 
   // A later attempt may get the lock, as in a leader's next round.
   const unlocked = trace.events.slice(0, findRetry(trace, keyState)?.acquire.eventIndex);
   if (work.length > 0 && work.every(({ id }) => unlocked.some((event) => event.id === id)))
-    restOn('failureIgnored');
+    restOn('failureIgnored', contains(trace.context.program, site) ? site : undefined);
 }

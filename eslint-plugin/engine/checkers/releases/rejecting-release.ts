@@ -1,5 +1,5 @@
 /** Reports a release whose error replaces the work's result. Libraries such as redlock reject if the lock is gone; any release may fail. */
-import { commandsOfStep } from '../../classify/trace-queries.js';
+import { commandsOfStep, settledResult } from '../../classify/trace-queries.js';
 import { catchAround } from '../../explore/failures.js';
 import { callStack, type LockContext } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
@@ -103,10 +103,3 @@ const isPassedToUnreadCode = ({ callStack }: Command, { baselineTrace, start }: 
   baselineTrace.events
     .slice(start)
     .some(({ kind, site }) => kind === 'call' && callStack.some((call) => ancestorsOf(call).includes(site)));
-
-/** The value that a call returned, or that its promise settled with; undefined if it threw. */
-export function settledResult(call: Activation | undefined): Value | undefined {
-  let result = call?.result;
-  while (result?.kind === 'promise' && result.state !== 'pending') result = result.value;
-  return result;
-}

@@ -1,7 +1,7 @@
 /** Finds the place in a helper at which a fault lies, where the run shows that its caller has done nothing wrong. */
 import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
-import { failsToDelete } from '../../classify/trace-queries.js';
+import { failsToDelete, settledResult } from '../../classify/trace-queries.js';
 import { callStack, comparesToken } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { isArgument } from '../../interpreter/approximations.js';
@@ -11,14 +11,7 @@ import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.js
 import type { Node } from '../../syntax.js';
 import { carriesLock } from '../exits/handover.js';
 import { promiseUseOf } from '../section/promise-use.js';
-import {
-  callsBelow,
-  commonCall,
-  settledResultOf,
-  siteWithin,
-  type Located,
-  type Section,
-} from '../section/section.js';
+import { callsBelow, commonCall, siteWithin, type Located, type Section } from '../section/section.js';
 import type { AnalysisResult } from './findings.js';
 
 /** The command of `unlock(id, token)`, if that is given just what `lock(id)` was given or has returned. */
@@ -30,7 +23,7 @@ export function findHomeOfRelease(
   const [taking, freeing] = [held.acquire, release].map((command) => callsBelow(owner, command).at(-1));
   if (!owner?.fn || !taking || !freeing || taking.module !== freeing.module) return undefined;
   const given = taking.args.filter((arg) => arg.kind !== 'constant' || typeof arg.value === 'string');
-  const isResult = ({ id }: Value): boolean => id === settledResultOf(taking)?.id;
+  const isResult = ({ id }: Value): boolean => id === settledResult(taking)?.id;
   const isPassedOn = (arg: Value, index: number): boolean =>
     arg.id === taking.args[index]?.id || (isResult(arg) && (index >= given.length || arg.kind === 'object'));
   const getsToken = freeing.args.some((arg) => isResult(arg) || carriesLock(arg, held, baselineTrace));
@@ -39,9 +32,9 @@ export function findHomeOfRelease(
 
 /** The acquire in a helper that gives a token to the refused request, and none to the holder. */
 export function findHomeOfInversion({ acquire }: KeyState, attempt: Command): Node | undefined {
-  const refused = callStack(attempt).map(settledResultOf);
+  const refused = callStack(attempt).map(settledResult);
   const helper = callStack(acquire).find((call, depth) => {
-    const [own, other] = [settledResultOf(call), refused[depth]];
+    const [own, other] = [settledResult(call), refused[depth]];
     return !!own && !!other && truth(own) === false && containsFreshRandom(other);
   });
   return helper && siteWithin(helper, acquire);

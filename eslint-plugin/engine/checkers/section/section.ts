@@ -12,7 +12,6 @@ import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import type { Value } from '../../interpreter/values.js';
 import type { DefectDetails } from '../../knowledge/defects.js';
 import { AFTER_COMMIT, isBookkeepingName } from '../../knowledge/orms.js';
 import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
@@ -157,7 +156,3 @@ export const describeOrder = (
 export function reportOrder(section: Section, finding: Report, details?: Partial<DefectDetails>): void {
   section.report(describeOrder(section, finding, details));
 }
-
-/** What a call has returned, or what its promise has resolved to. */
-export const settledResultOf = ({ result }: Activation): Value | null | undefined =>
-  result?.kind === 'promise' ? result.value : result;

@@ -1,9 +1,9 @@
 /** Tells a run that leaks its key from one that keeps it for a reason, and from one that cannot happen. */
 import { takesRefusedSide } from '../../checkers/excludes/opaque-guards.js';
 import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
-import { callsBelow, settledResultOf, type Section } from '../../checkers/section/section.js';
+import { callsBelow, type Section } from '../../checkers/section/section.js';
 import { isCallResult, listVariableParts } from '../../classify/stored-value.js';
-import { commandsWith, isFlippedIn, listTestsOf } from '../../classify/trace-queries.js';
+import { commandsWith, isFlippedIn, listTestsOf, settledResult } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
@@ -32,7 +32,7 @@ function assumesEmptyToken({ run }: Trace, { value }: KeyState): boolean {
 /** True if a path flips a test of the acquiring helper's status against an unknown value, as in `status !== Status.Acquired`. */
 function guessesRefusal(trace: Trace, { baselineTrace, keyState, owner }: Section): boolean {
   const statuses = callsBelow(owner, keyState.acquire)
-    .map(settledResultOf)
+    .map(settledResult)
     .flatMap((result) => (result?.kind === 'constant' && result.value ? result : []));
   return statuses
     .flatMap((status) => listTestsOf(status, trace))

@@ -164,6 +164,12 @@ function isInheritable(gap: Gap, { defects, uses }: Pick<LockFragment, 'defects'
     return !uses.some(
       (use) => use.path !== gap.path && use.callStack.map(idOfLocation).includes(idOfLocation(gap)),
     );
+  // A Redis error is injected only in the file that drops the acquire's result.
+  if (
+    kind === 'failureIgnored' &&
+    uses.some(({ callStack }) => callStack.slice(1).some((call) => overlaps(call, gap)))
+  )
+    return true;
   return !isAdvisory(kind) && !(defects && (kind in BASES || kind === 'notShown'));
 }
 
