@@ -135,3 +135,13 @@ export async function ship(id) { const mine = crypto.randomUUID(); await enter(i
   };
   expect(await listFindings(files)).toEqual([expect.stringMatching(/^ship.js:2 A refusal/)]);
 });
+
+test('a mark that replaces a random token is not the value of the lock', async () => {
+  const files = {
+    'jobs.js': `${HELPERS.split('\n')[0]}
+export async function lockJob(id) { const token = crypto.randomUUID(); return (await redis.set('job:lock:' + id, token, 'EX', 60, 'NX')) && token; }
+export const finishJob = (id) => redis.set('job:lock:' + id, 'finished', 'EX', 3600);
+export const unlockJob = (id) => redis.del('job:lock:' + id);`,
+  };
+  expect(await listFindings(files)).toEqual([expect.stringMatching(/^jobs.js:4 This deletes/)]);
+});

@@ -1,8 +1,8 @@
 /** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
 import { isOfHolder } from '../../classify/behaviour.js';
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
-import { keyOnPath } from '../../classify/key-on-path.js';
-import { isGivenAway, isRecord } from '../../classify/stored-value.js';
+import { keyOnPath, listAcquisitions } from '../../classify/key-on-path.js';
+import { containsFreshRandom, isGivenAway, isRecord } from '../../classify/stored-value.js';
 import {
   comparesToken,
   creationKind,
@@ -19,7 +19,7 @@ import type { Trace } from '../../explore/trace.js';
 import { isParameter, leavesOf, type Value } from '../../interpreter/values.js';
 import type { Caveat } from '../../knowledge/basis.js';
 import { isOwnerName } from '../../knowledge/vocabulary.js';
-import { dependsOnInput, patternOf } from '../../models/redis/keys.js';
+import { dependsOnInput, isSpecificPattern, patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
 import { isReentry } from '../excludes/non-atomic-acquire.js';
@@ -66,7 +66,7 @@ export function reportToken(lock: KeyContext, report: Omit<Report, 'site'>): voi
 export function findTokenExemption(lock: KeyContext): Caveat | null {
   const { baselineTrace, keyState, uses, lifetime } = lock;
   const releases = uses.filter((use) => hasEffect(use, 'delete'));
-  if (isDeliberateTakeover(lock)) return 'forcedChange';
+  if (isDeliberateTakeover(lock) || isDoneMark(lock)) return 'forcedChange';
   if (releases.length > 0 && releases.every((use) => isGuardedByDeadline(use, keyState, baselineTrace)))
     return 'releasedInTime';
   if (releases.length > 0 && releases.every((use) => cannotGetToken(use, lock))) return 'notReleased';
@@ -98,6 +98,16 @@ export function isInputOfWork(lock: KeyContext, release: Command): boolean {
     )
   );
 }
+
+/** True for a function that only overwrites the random token of the real acquire with a word such as `'done'`. */
+const isDoneMark = (lock: KeyContext): boolean =>
+  creationKind(lock.keyState) === 'write' &&
+  lock.keyState.token.kind === 'constant' &&
+  isSpecificPattern(lock.keyState.pattern) &&
+  !lock.uses.some(({ command }) => isOfHolder(command, lock)) &&
+  listAcquisitions(lock).some(
+    ({ keyState }) => creationKind(keyState) === 'acquire' && containsFreshRandom(keyState.token),
+  );
 
 /** True if another function compares its caller's token, and the acquire lets no caller learn the value that it generated. */
 function cannotGetToken({ command }: KeyUse, lock: KeyContext): boolean {
