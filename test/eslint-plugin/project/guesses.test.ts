@@ -187,3 +187,14 @@ judgeEach({
     'pass',
   ],
 });
+
+judgeEach({
+  'a leader that gives its resignation to unread code is no section': [
+    {
+      'ship.js': `import * as kit from 'kit'; import { hostname } from 'node:os'; ${HELPERS}
+const self = hostname() + ':' + process.pid;
+export async function main() { if (!(await take('dock:leader', self))) return; await kit.serve(); kit.onShutdown({ stop: () => free('dock:leader', self) }); }`,
+    },
+    /^(?:pass|undecided)/,
+  ],
+});

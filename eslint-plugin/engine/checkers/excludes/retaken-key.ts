@@ -8,6 +8,7 @@ import { eventIds } from '../../explore/contended-run.js';
 import { hasSameCalls, initialValue, type KeyContext } from '../../explore/key-context.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
+import { listScriptBranches } from '../releases/scripts.js';
 import { describeOrder, findReleaseInStep, openSection } from '../section/section.js';
 
 export function checkRetakenKey(lock: KeyContext): void {
@@ -27,6 +28,7 @@ export function checkRetakenKey(lock: KeyContext): void {
   const isRetaken = faultTrace.server.acquired.some(
     ({ acquire, symbolicKey, value }) =>
       acquire.number === renewal.number &&
+      listScriptBranches(acquire, faultTrace.run).length === 0 &&
       symbolicKey === keyState.symbolicKey &&
       value.id === initialValue(keyState).id,
   );

@@ -56,7 +56,7 @@ export function findUnreadScheduler({ faulted, lock: { keyState, uses } }: Runs)
 }
 
 /** The call of unread code in whose callback something runs, unless the acquire runs in that callback too. */
-function findUnreadCaller(inner: Pick<Located, 'activation'>, acquire: Command): Guess | undefined {
+export function findUnreadCaller(inner: Pick<Located, 'activation'>, acquire: Command): Guess | undefined {
   const shared = callStack(acquire).map(({ fn }) => fn);
   const callbacks = callStack(inner).filter(({ repeat, fn }) => repeat && !shared.includes(fn));
   return inner.activation.run.guesses.find(

@@ -10,6 +10,7 @@ import { isElectionName } from '../../knowledge/concurrency.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { lastName } from '../../syntax.js';
+import { findUnreadCaller } from '../guesses/release.js';
 import { makerOf } from '../spares-successor/token-sources.js';
 import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.js';
 import type { Course } from './course.js';
@@ -31,8 +32,10 @@ export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: 
   if (hasTerms && !dependsOnResult(key)) return true;
   const isKeptAlive = hasProcessId && hasOneKey && renewals.some(isHeartbeat);
   if (isKeptAlive && courses.every(leavesTimerRunning)) return true;
-  // A call that never ends keeps its key too.
-  if (!kept && courses.some(({ release, path }) => release ?? !path.baselineTrace.stopped)) return false;
+  // A call that never ends keeps its key too, and so does one that only hands its release to unread code, as in `onShutdown({ stop })`.
+  const ends = ({ release, path }: Course): boolean =>
+    release ? !findUnreadCaller(release, path.keyState.acquire) || !hasOneKey : !path.baselineTrace.stopped;
+  if (!kept && courses.some(ends)) return false;
   // `acquire`, `renew` and `release` without a caller may be a mutex as well. Only their names tell.
   if ([pattern, ...callerNames(acquire)].some(isElectionName)) return true;
   // A process that keeps a timer running and resigns in another function leads, even if it has forgotten to renew.
