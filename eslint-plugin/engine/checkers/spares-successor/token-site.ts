@@ -5,7 +5,6 @@ import { callStack, type Report } from '../../explore/key-context.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { isRawMethod } from '../../knowledge/command-aliases.js';
-import { isSuffixOf } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { defineScan } from '../../scans.js';
 import {
@@ -42,11 +41,7 @@ function findValueOrigin(keyState: KeyState): Pick<Report, 'site' | 'part'> {
     // `const mine = userId`
     const same = value.kind === 'constant' ? -1 : at.args.findIndex(({ id }) => id === value.id);
     const given = at.site.type === 'CallExpression' ? at.site.arguments[Math.max(named, same)] : undefined;
-    // A function that stores a part of its own key leaves its callers no choice.
-    const keyParts = at.args.filter(
-      (arg) => arg.kind !== 'constant' && (derivesFrom(key, arg) || isSuffixOf(arg, key)),
-    );
-    if (!given || (same >= 0 && keyParts.length === 1 && keyParts[0]?.id === value.id)) break;
+    if (!given) break;
     found = { site: at.site, part: given };
     name = nameAt(given);
   }
