@@ -43,7 +43,8 @@ export function isDeliberateRelease(command: Command, trace: Trace, traces: read
   if (isAfterScan(command, trace)) return isBulkReleaseName(names.at(-1));
   return (
     names.some((name) => isSweepName(name) && !isShutdown(name, command)) ||
-    (command.effects.length > 1 && names.some((name) => isRemovalName(name) && !isGenericName(name))) ||
+    (new Set(command.effects.map(({ key }) => key.id)).size > 1 &&
+      names.some((name) => isRemovalName(name) && !isGenericName(name))) ||
     (isBreakName(names.at(-1)) && hasOtherGuardedRelease(command, traces))
   );
 }

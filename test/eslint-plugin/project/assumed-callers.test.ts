@@ -377,7 +377,7 @@ export async function ship(id) { ${holding('', 'releaseLease()', "acquireLease(r
       project(
         `const timer = setInterval(async () => { if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 8000) end", 1, key, token))) order.abort(); }, 2000); try { await load(id); } finally { clearInterval(timer); }`,
       ),
-      /^undecided/,
+      /^wrong; exits refuted by neverReleased/,
     ],
     'a release that nothing calls': [
       project('const leave = () => free(key, token); await load(id);'),

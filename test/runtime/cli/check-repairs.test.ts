@@ -383,7 +383,7 @@ test('--fix names the locks that it has fixed, and those that are left', async (
   const busy = CASES.find(({ name }) => name === 'work after the last retry')?.code ?? '';
   const cwd = project(['lockproof'], { 'a.js': withKey('order:lock'), 'b.js': withAddress(busy) });
   expect((await check(cwd, '--fix')).stdout).toMatch(
-    /^a\.js:4 {2}fix {2}`order:lock`: .+\nFixed 1 file: a\.js\nStill wrong: `job:lock` \(b\.js:\d+\)$/m,
+    /^a\.js:4 {2}fix {2}`order:lock`: .+\nFixed 1 file: a\.js\nWork that can outlast the TTL .+\nStill wrong: `job:lock` \(b\.js:\d+\)$/m,
   );
 });
 

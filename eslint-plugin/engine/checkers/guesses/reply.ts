@@ -4,7 +4,7 @@ import { callStack, triesToRelease } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import { restsOn, type Guess, type Value } from '../../interpreter/values.js';
 import { returnsNormally } from '../../knowledge/logging.js';
-import { dependsOnInput } from '../../models/redis/keys.js';
+import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
 import { isDiscarded } from '../section/promise-use.js';
 import { locateEvent, type Located } from '../section/section.js';
@@ -65,10 +65,12 @@ function startsAcquireAndWork({ kind, inputs, site }: Guess, { lock }: Runs): bo
 }
 
 /** Unread code that is given the key before the work can ask Redis for the owner, or name the key of a command that does. */
-export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Guess | undefined {
+export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Located | undefined {
   // Each request spells the key from its own inputs. If unread code makes all of it, a caller's check is not recognised.
   const { guess: maker } = lock.keyState.key;
   if (maker?.kind === 'call') return maker;
+  // Nor is it if the key has no literal part.
+  if (!isSpecificPattern(lock.keyState.pattern)) return lock.keyState.acquire;
   const isKey = (value: Value): boolean => value.kind === 'template' && isSameKey(value, lock.keyState);
   const asksItself = (guess: Guess): boolean =>
     guess.kind === 'call' &&

@@ -21,7 +21,8 @@ export function findHomeOfRelease(
 ): Node | undefined {
   const owner = commonCall(held.acquire, release);
   const [taking, freeing] = [held.acquire, release].map((command) => callsBelow(owner, command).at(-1));
-  if (!owner?.fn || !taking || !freeing || taking.module !== freeing.module) return undefined;
+  if (!owner?.fn || !taking || !freeing) return undefined;
+  if (taking.module !== freeing.module) return undefined;
   const given = taking.args.filter((arg) => arg.kind !== 'constant' || typeof arg.value === 'string');
   const isResult = ({ id }: Value): boolean => id === settledResult(taking)?.id;
   const isPassedOn = (arg: Value, index: number): boolean =>
