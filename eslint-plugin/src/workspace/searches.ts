@@ -23,15 +23,19 @@ export interface SearchScope {
 interface Search extends Pick<SearchScope, 'omitted'> {
   readonly needles: readonly string[];
   readonly hashes: Int32Array;
-  /** The id of a fact that has to hold, or empty. */
-  readonly filter: string;
+  /** Only its id is left of a filter that another process made for one search. */
+  readonly filter: TextFact<unknown> | string | undefined;
   /** Sorted. */
   readonly paths: readonly string[];
   /** The changed files that have its words, and that no filter has tested yet. */
   readonly untested: readonly string[];
 }
 
-export type SearchesState = ReadonlyMap<string, Search>;
+export type SearchesState = readonly (readonly [
+  id: string,
+  Omit<Search, 'filter' | 'hashes'>,
+  filter: string | undefined,
+])[];
 
 /** The words of each file of a scope, in its order, and the files with each word that was asked for. */
 interface ListedWords {
@@ -64,12 +68,7 @@ export class Searches {
     markRead(id);
     let search = this.searches.get(id);
     if (!search || search.untested.length > 0) {
-      const query = {
-        needles,
-        hashes: hashWords(needles.join(' ')),
-        filter: filter?.id ?? '',
-        omitted: scope.omitted,
-      };
+      const query = { needles, hashes: hashWords(needles.join(' ')), filter, omitted: scope.omitted };
       const listed = new Set(search ? scope.sources : []);
       const candidates =
         search?.untested.filter((path) => listed.has(path)) ?? this.filesWith(scope, query.hashes);
@@ -98,7 +97,7 @@ export class Searches {
       if (search.omitted?.has(path)) continue;
       const wasFound = search.paths.includes(path);
       if (!search.untested.includes(path) && (isListed && this.matches(path, search)) === wasFound) continue;
-      // Only the next request knows the scope.
+      // Only the next request knows the scope, and the filter if it is no defined fact.
       const others = (paths: readonly string[]): string[] => paths.filter((each) => each !== path);
       this.searches.set(id, {
         ...search,
@@ -120,11 +119,20 @@ export class Searches {
   }
 
   exportState(): SearchesState {
-    return this.searches;
+    return Array.from(this.searches, ([id, { needles, omitted, paths, untested, filter }]) => [
+      id,
+      { needles, omitted, paths, untested },
+      typeof filter === 'object' ? filter.id : filter,
+    ]);
   }
 
   importState(state: SearchesState): void {
-    for (const [id, search] of state) this.searches.set(id, search);
+    for (const [id, search, filter] of state)
+      this.searches.set(id, {
+        ...search,
+        hashes: hashWords(search.needles.join(' ')),
+        filter: filter && (findFact(filter) ?? filter),
+      });
   }
 
   /** Null if the answer depends on a filter that this process does not have. */
@@ -136,9 +144,7 @@ export class Searches {
     const contains = (needle: string): boolean =>
       /^[a-z\d]*$/i.test(needle) || containsWords(textOf(this.store.peek(path)) ?? '', needle);
     if (!this.hasWords(path, hashes) || !needles.every(contains)) return false;
-    if (filter === '') return true;
-    const fact = findFact(filter);
-    return fact ? this.passes(path, fact) : null;
+    return typeof filter === 'string' ? null : !filter || this.passes(path, filter);
   }
 
   /** The files with the first of the words. Scans one array, because a lookup by path for each file would cost more than the test. */

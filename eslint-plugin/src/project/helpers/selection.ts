@@ -58,7 +58,9 @@ export class FileSelection implements Files {
   }
 
   search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
-    return [...askSearch(this.model, from, filter?.id ?? '', ...needles)];
+    return filter && findFact(filter.id) !== filter
+      ? this.searchAnew(from, needles, filter)
+      : [...askSearch(this.model, from, filter?.id ?? '', ...needles)];
   }
 
   searchAnew(from: string, needles: readonly string[], filter?: TextFilter): string[] {
