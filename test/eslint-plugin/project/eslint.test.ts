@@ -197,9 +197,15 @@ export async function load(id, work) {
     ['returns a word', GRANTED, `${GRANTED} ? 'held' : 'busy'`, DOCK],
     ['returns null instead of false', GRANTED, `${GRANTED} || null`, DOCK.replace('!held', 'held === false')],
     ['takes seconds', "'PX'", "'EX'", DOCK],
-    ['adds a prefix on acquire only', 'set(key', "set('app:' + key", DOCK],
   ])('is reported if it %s', async (_name, from, to, dock) => {
     expect(await lintHelper(GATE.replace(from, to), dock)).toEqual(['breaksLock']);
+  });
+
+  test('has the only finding if it adds a prefix on acquire only', async () => {
+    const files = { 'gate.js': GATE.replace('set(key', "set('app:' + key"), 'dock.js': DOCK };
+    const { messages, findings } = setUpEslint(files, { config: 'ci' });
+    expect(await findings('dock.js')).toEqual([]);
+    expect(await messages('gate.js')).toMatchObject([{ messageId: 'otherKeyReleased' }]);
   });
 
   test.each([

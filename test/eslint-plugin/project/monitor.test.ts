@@ -43,7 +43,7 @@ describe('the work ends while the key is held', () => {
     ],
     'an asynchronous callback that nothing awaits': [
       wrapper(`try { job(); } finally { ${FREE} }`),
-      /^wrong; excludes refuted by workOutsideLock ship.js:2/,
+      /^wrong; excludes refuted by workOutsideLock locks.js:6/,
     ],
     'a helper that records its holder does no work': [
       project(
