@@ -96,7 +96,11 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
 function findMismatch(run: KeyOnPath, path: Section): Violation | undefined {
   const { baselineTrace, keyState } = run;
   const release = listFailingReleases(run).findLast(({ command }) => comparesToken(command));
-  if (!release || baselineTrace.context.hasThreads) return undefined;
+  // A run that takes the key again may send the late release of its other acquisition, which rightly fails.
+  const isOnly = baselineTrace.server.acquired.every(
+    (other) => other === keyState || other.symbolicKey !== keyState.symbolicKey,
+  );
+  if (!release || !isOnly || baselineTrace.context.hasThreads) return undefined;
   const witness = { faulted: baselineTrace, operands: pairOperands(release, keyState) };
   return { gap: 'releaseFailed', path, report: describeOtherValue(release, keyState), witness };
 }
