@@ -32,12 +32,13 @@ export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: 
   if (hasTerms && !dependsOnResult(key)) return true;
   const isKeptAlive = hasProcessId && hasOneKey && renewals.some(isHeartbeat);
   if (isKeptAlive && courses.every(leavesTimerRunning)) return true;
-  // A call that never ends keeps its key too, and so does one that only hands its release to unread code, as in `onShutdown({ stop })`.
+  const isElection = [pattern, ...callerNames(acquire)].some(isElectionName);
+  // A call that never ends keeps its key too, and so does a candidate that only hands its release to unread code, as in `onShutdown({ stop })`.
   const ends = ({ release, path }: Course): boolean =>
-    release ? !findUnreadCaller(release, path.keyState.acquire) || !hasOneKey : !path.baselineTrace.stopped;
+    release ? !(isElection && findUnreadCaller(release, path.keyState.acquire)) : !path.baselineTrace.stopped;
   if (!kept && courses.some(ends)) return false;
   // `acquire`, `renew` and `release` without a caller may be a mutex as well. Only their names tell.
-  if ([pattern, ...callerNames(acquire)].some(isElectionName)) return true;
+  if (isElection) return true;
   // A process that keeps a timer running and resigns in another function leads, even if it has forgotten to renew.
   const resigns = onKey.some(({ uses, baselineTrace }) =>
     uses.some((use) => hasEffect(use, 'delete') && baselineTrace.plan.steps.length > 1),
