@@ -149,10 +149,7 @@ const isStartedWith = (command: Command, acquire: Command): boolean =>
  */
 export function findIdleScript({ trace, keyState, first, commands }: LaterRequest): Command | undefined {
   const script = commands.findLast((command) => findKey(command, keyState));
-  const changesNothing = script?.effects.every(
-    ({ kind, keyState: found }) => kind === 'read' || (kind === 'miss' && !found),
-  );
-  if (script?.script === undefined || !changesNothing) return undefined;
+  if (script?.script === undefined || script.effects.some(({ kind }) => kind !== 'read')) return undefined;
   const waits = (from: number, to?: number): boolean => trace.events.slice(from, to).some(isSettled);
   const endsWork = waits(first.eventIndex, script.eventIndex) && !waits(script.eventIndex);
   const stopsTimer = callStack(script).some(({ fn }) => fn && identifiersIn(fn).has('clearInterval'));
