@@ -108,6 +108,12 @@ const listAwaited = (work: readonly TraceEvent[]): Node[] => [
   ...new Set(work.flatMap(({ site }) => (site.parent?.type === 'AwaitExpression' ? site : []))),
 ];
 
+/** The place of an event, and of each call that led to it. */
+const listSites = (event: TraceEvent): Node[] => [
+  event.site,
+  ...callStack(event.scope).flatMap(({ site }) => site ?? []),
+];
+
 /** For each successful path that leaves the key set, the work that it does. */
 function workOnKeepingPaths(facts: Facts): TraceEvent[][] {
   const { acquire, pattern } = facts.keyState;
@@ -162,10 +168,11 @@ function dependsOnOutcome(
 ): boolean {
   const [first] = work;
   // A named lock may look something up, and do most of its work and its release under `if (found)`.
-  const holdsWork = (node: Node): boolean =>
-    names.lockKey &&
-    2 * listAwaited(work).filter((site) => contains(node, site)).length > listAwaited(work).length;
-  const workSites = first ? [first.site, ...callStack(first.scope).flatMap(({ site }) => site ?? [])] : [];
+  const holdsWork = (node: Node): boolean => {
+    const inside = work.filter((event) => listSites(event).some((site) => contains(node, site)));
+    return names.lockKey && 2 * listAwaited(inside).length > listAwaited(work).length;
+  };
+  const workSites = first ? listSites(first) : [];
   return release.callStack.some((call) =>
     ancestorsOf(call).some(
       (node) =>

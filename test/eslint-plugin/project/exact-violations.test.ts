@@ -161,3 +161,34 @@ export const removeHold = (desk, userId) => redis.eval("${script}", 1, 'desk:hol
   };
   expect(await listFindings(files)).toEqual([expect.stringContaining('script')]);
 });
+
+test('a leak does not hide a lock whose work lies in an imported service', async () => {
+  const files = {
+    'shops.js': `${HELPERS.split('\n')[0]}
+async function cached(key, load) {
+  const text = await redis.get(key);
+  if (text) return JSON.parse(text);
+  const row = await load();
+  await redis.set(key, JSON.stringify(row), 'EX', 60);
+  return row;
+}
+export const findShop = (id) => cached('shop:' + id, async () => await db.shop.findUnique(id));`,
+    'mail.js': `${HELPERS.split('\n')[0]} import { findShop } from './shops.js';
+export async function sendAll(letters) {
+  for (const { id } of letters) {
+    if (!(await redis.set('letter:lock:' + id, 'locked', 'EX', 900, 'NX'))) continue;
+    const letter = await db.letter.findUnique(id);
+    if (letter) {
+      if (!(await findShop(letter.shopId))) continue;
+      await send(letter);
+      await redis.del('letter:lock:' + id);
+    }
+  }
+}`,
+  };
+  expect(await listFindings(files)).toEqual([
+    expect.stringMatching(/^mail.js:4 Every request stores/),
+    expect.stringMatching(/^mail.js:7 This exit skips/),
+    expect.stringMatching(/^mail.js:9 This deletes/),
+  ]);
+});
