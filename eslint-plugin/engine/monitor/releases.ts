@@ -1,5 +1,10 @@
 /** Its own release succeeds: without faults it removes the key that the acquire has set, also while other requests run. */
-import { listGuardedReleases, offersStoredValue } from '../checkers/releases/other-value.js';
+import {
+  describeOtherValue,
+  listGuardedReleases,
+  offersStoredValue,
+} from '../checkers/releases/other-value.js';
+import { listFailingReleases, pairOperands } from '../checkers/releases/own-release.js';
 import { describeOrder, siteWithin, type Section } from '../checkers/section/section.js';
 import { findReasonNotToOverlap } from '../checkers/spares-successor/two-requests/overlap-rules.js';
 import {
@@ -8,16 +13,17 @@ import {
 } from '../checkers/spares-successor/two-requests/repeated-call.js';
 import { deferToCallers } from '../checkers/spares-successor/two-requests/verdict.js';
 import { isOfHolder, isSameRequest, runsAtExit } from '../classify/behaviour.js';
+import type { KeyOnPath } from '../classify/key-on-path.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
 import { failsToDelete, namesKey, stepOf } from '../classify/trace-queries.js';
-import { hasEffect, initialValue, type Report } from '../explore/key-context.js';
+import { comparesToken, hasEffect, initialValue, type Report } from '../explore/key-context.js';
 import { keyOfRequest } from '../explore/overlap.js';
 import { localSite } from '../explore/sites.js';
 import { execute, flipBranch, type Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
-import { isRepeated, type Invariant, type Outcome } from './invariant.js';
+import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
 
 export const releaseRemovesKey: Invariant = ({ main, paths }) => {
   const failed = main.release && !runsAtExit(main.release) ? undefined : findFailedRelease(main);
@@ -39,6 +45,19 @@ function judgeRelease(path: Section): Outcome[] {
   return isOfHolder(command, path)
     ? [{ gap: 'releaseNotFollowed', path, site }]
     : [{ basis: 'callerReleases', path, site }];
+}
+
+/** The violation, if a run sends a release that compares another value than the stored one. */
+export function findMismatch(run: KeyOnPath, path: Section): Violation | undefined {
+  const { baselineTrace, keyState } = run;
+  const release = listFailingReleases(run).findLast(({ command }) => comparesToken(command));
+  // A run that takes the key again may send the late release of its other acquisition, which rightly fails.
+  const isOnly = baselineTrace.server.acquired.every(
+    (other) => other === keyState || other.symbolicKey !== keyState.symbolicKey,
+  );
+  if (!release || !isOnly || baselineTrace.context.hasThreads) return undefined;
+  const witness = { faulted: baselineTrace, operands: pairOperands(release, keyState) };
+  return { gap: 'releaseFailed', path, report: describeOtherValue(release, keyState), witness };
 }
 
 /** A release by the lock's library, or a delete or script that is sent the holder's token, which changes nothing. */

@@ -3,26 +3,17 @@ import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
 import { describeEarlyExit, describeFailure, findOtherExit } from '../../checkers/exits/lock-leak.js';
 import { deletesRelayedKey, describeCourse } from '../../checkers/lifetime/course.js';
 import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
-import { describeOtherValue } from '../../checkers/releases/other-value.js';
-import { listFailingReleases, pairOperands } from '../../checkers/releases/own-release.js';
 import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
 import { locateEvent, siteIn, type Section } from '../../checkers/section/section.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
 import { isHeartbeat, runsAtExit } from '../../classify/behaviour.js';
-import { keyOnPath, type KeyOnPath } from '../../classify/key-on-path.js';
+import { keyOnPath } from '../../classify/key-on-path.js';
 import { isGivenAway, listRandomParts } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { actsOn, commandsWith, isSettled } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
-import {
-  comparesToken,
-  hasEffect,
-  hasSameCalls,
-  initialValue,
-  recordsResult,
-  usesOf,
-} from '../../explore/key-context.js';
+import { hasEffect, hasSameCalls, initialValue, recordsResult, usesOf } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
@@ -31,8 +22,8 @@ import { isReleaseName } from '../../knowledge/vocabulary.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.js';
-import type { Invariant, Outcome, Request, Violation } from '../invariant.js';
-import { findFailedRelease } from '../releases.js';
+import type { Invariant, Outcome, Request } from '../invariant.js';
+import { findFailedRelease, findMismatch } from '../releases.js';
 import { isAlwaysReleasedAfter } from './certain-release.js';
 import { contradictsAcquire, explainKeptKey, explainKeptKeyAfterFailure } from './kept-keys.js';
 import { localSiteOf, runExits, type ExitRun } from './run-exits.js';
@@ -90,19 +81,6 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
   if (mismatch) return [mismatch];
   if (!statement) return [{ gap: skipsRelease ? 'releaseSkipped' : 'endsHeld', path, site }];
   return [{ gap: 'endsHeld', path, site, report: describeEarlyExit(statement, trace, path) }];
-}
-
-/** An exit has not skipped the release if it sends one that compares another value. */
-function findMismatch(run: KeyOnPath, path: Section): Violation | undefined {
-  const { baselineTrace, keyState } = run;
-  const release = listFailingReleases(run).findLast(({ command }) => comparesToken(command));
-  // A run that takes the key again may send the late release of its other acquisition, which rightly fails.
-  const isOnly = baselineTrace.server.acquired.every(
-    (other) => other === keyState || other.symbolicKey !== keyState.symbolicKey,
-  );
-  if (!release || !isOnly || baselineTrace.context.hasThreads) return undefined;
-  const witness = { faulted: baselineTrace, operands: pairOperands(release, keyState) };
-  return { gap: 'releaseFailed', path, report: describeOtherValue(release, keyState), witness };
 }
 
 /** A hook that frees all locks when the process ends does not stand in for the release of a request. */

@@ -2,6 +2,7 @@
 import { findUnsentRelease, isNeverMentioned } from '../../checkers/releases/scripts.js';
 import { describeOrder, type Section } from '../../checkers/section/section.js';
 import { runsAtExit } from '../../classify/behaviour.js';
+import { keyOnPath } from '../../classify/key-on-path.js';
 import { comparesToken, hasSameCalls } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
@@ -9,6 +10,7 @@ import { dependsOnInput } from '../../models/redis/keys.js';
 import { causes, type Command } from '../../models/redis/server.js';
 import { isFunction } from '../../syntax.js';
 import type { Outcome } from '../invariant.js';
+import { findMismatch } from '../releases.js';
 import { judgeSuccessor } from '../spares-successor.js';
 import { listOnKey, MIDTERM, replay, tickOf, type Candidate, type Leadership } from './candidate.js';
 import { describeFailedRelease } from './failed-release.js';
@@ -44,6 +46,9 @@ function judgeResignation(stop: Part | null, own: Candidate, path: Section): Out
     tickOf(trace, eventIndex) >= MIDTERM;
   const release = listOnKey(trace, keyState).find((command) => isLate(command) && causes(command, 'delete'));
   if (release) {
+    const held = release.effects.find(({ kind }) => kind === 'delete')?.keyState;
+    const mismatch = held && findMismatch(keyOnPath(trace, held, []), path);
+    if (mismatch) return [mismatch];
     // A function that also ends the campaign is no administrator's forced release, whatever it is called.
     const endsCampaign = trace.run.scheduler.taskCount < leader.run.scheduler.taskCount;
     const deposed = endsCampaign && replay(own, { ...ending, takeoverAt: MIDTERM });
