@@ -13,7 +13,7 @@ import {
   sharedPattern,
   symbolicKeyOf,
 } from '../models/redis/keys.js';
-import type { Command, KeyState, PreheldKey } from '../models/redis/server.js';
+import type { Command, Effect, KeyState, PreheldKey } from '../models/redis/server.js';
 import { nodesWithin } from '../syntax.js';
 import { enclosingHandler } from './behaviour.js';
 import { tracesWithKey } from './trace-index.js';
@@ -149,7 +149,11 @@ const isStartedWith = (command: Command, acquire: Command): boolean =>
  */
 export function findIdleScript({ trace, keyState, first, commands }: LaterRequest): Command | undefined {
   const script = commands.findLast((command) => findKey(command, keyState));
-  if (script?.script === undefined || script.effects.some(({ kind }) => kind !== 'read')) return undefined;
+  // `DEL ARGV[1]` in place of `DEL KEYS[1]` takes the owner for a key.
+  const isIdle = ({ kind, key }: Effect): boolean =>
+    kind === 'read' ||
+    (kind === 'miss' && !!script?.ownerChecks.some(({ offered }) => offered.id === key.id));
+  if (script?.script === undefined || !script.effects.every(isIdle)) return undefined;
   const waits = (from: number, to?: number): boolean => trace.events.slice(from, to).some(isSettled);
   const endsWork = waits(first.eventIndex, script.eventIndex) && !waits(script.eventIndex);
   const stopsTimer = callStack(script).some(({ fn }) => fn && identifiersIn(fn).has('clearInterval'));
