@@ -34,6 +34,10 @@ describe('the reply of an acquire', () => {
     'goes to a call that may throw': [ship(`kit.insist(await ${TAKE});`), UNREAD_GUARD],
     'goes there in a record': [ship(`await kit.verify({ isMine: await ${TAKE} });`), UNREAD_GUARD],
     'goes there as a status': [ship(`kit.insist((await ${TAKE}) ? 200 : 409);`), UNREAD_GUARD],
+    'is still pending in an awaited chain': [ship(`await kit.from(${TAKE}).orThrow();`), UNREAD_GUARD],
+    'is still pending in an awaited object': [ship(`await new kit.Task(${TAKE}).orThrow();`), UNREAD_GUARD],
+    'is still pending in a record': [ship(`await kit.verify({ isMine: ${TAKE} });`), UNREAD_GUARD],
+    'is still pending in a chain that is not awaited': [ship(`kit.from(${TAKE}).orThrow();`), UNCHECKED],
     'is the result of a callback': [ship(`await kit.until(() => ${TAKE});`), UNREAD_GUARD],
     'decides a branch through unread code': [ship(`if (kit.isNo(await ${TAKE})) return;`), UNREAD_GUARD],
     'goes there beside a callback': [

@@ -8,6 +8,7 @@ import { restsOn, somePart, type Guess, type Value } from '../../interpreter/val
 import type { Fact } from '../../knowledge/facts.js';
 import { once } from '../../memoize.js';
 import { isAwaitedChange } from '../excludes/refusal.js';
+import { promiseUseOf } from '../section/promise-use.js';
 import { listWork, mayChangeData } from '../section/work.js';
 
 export interface Runs extends Required<Omit<Witness, 'facts'>> {
@@ -60,7 +61,7 @@ export function listInformed({ run }: Trace, other: Trace): Guess[] {
 const MAX_DEPTH = 4;
 
 /** Leaves out the ids of symbolic values, which change with each round of a loop. */
-const describeInputs = once(({ inputs, kind }: Guess): string => {
+const describeInputs = once(({ inputs, kind, site }: Guess): string => {
   const parts: string[] = [];
   const note = (part: Value): boolean => {
     parts.push(
@@ -72,14 +73,11 @@ const describeInputs = once(({ inputs, kind }: Guess): string => {
     );
     return false;
   };
-  // Any other call learns the outcome of a promise later, in a relay.
-  for (const input of inputs)
-    somePart(
-      kind === 'result' && input.kind === 'promise' ? input.value : input,
-      note,
-      listContents,
-      MAX_DEPTH,
-    );
+  // An awaited call may wait for each promise that it can reach. Any other call learns the outcome later, in a relay.
+  const mayWait = kind === 'result' || (kind === 'call' && promiseUseOf(site) === 'awaited');
+  const open = (part: Value): Iterable<Value> | null =>
+    mayWait && part.kind === 'promise' ? [part.value] : listContents(part);
+  for (const input of inputs) somePart(input, note, open, MAX_DEPTH);
   return parts.join();
 });
 
