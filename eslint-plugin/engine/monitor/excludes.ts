@@ -142,11 +142,12 @@ function isReturnedPastRelease(work: Work, release: Command, trace: Trace): bool
   );
 }
 
-/** True for `defer(() => release())`, which is given nothing to work on and comes before other work. */
+/** True for `defer(() => release())`, which is given nothing to work on, and is awaited or comes before other work. */
 function onlyRuns(release: Command, work: Work, { events }: Trace): boolean {
   const [fn, another] = events[work.start]?.values ?? [];
   const isBare = !another && fn?.kind === 'function' && fn.node.params.length === 0;
-  return isBare && waitsFor(release, work) && events.slice(release.eventIndex).some(isSettled);
+  const isWrapper = promiseUseOf(work.site) === 'awaited' || events.slice(release.eventIndex).some(isSettled);
+  return isBare && isWrapper && waitsFor(release, work);
 }
 
 /** True if the release is sent from a callback of the work, as in `save(order, () => release())`. */

@@ -115,8 +115,16 @@ describe('a release', () => {
       ship(GUARD, 'kit.defer(() => free(key, token)); await save(id);'),
       /^undecided; excludes notShown by orderNotFollowed ship.js:5/,
     ],
-    'is awaited through unread code before the work': [
-      ship(GUARD, 'await kit.perform(() => free(key, token)); await save(id);'),
+    'is registered with an awaited call of unread code': [
+      ship(GUARD, 'await kit.atEnd(() => free(key, token)); await save(id);'),
+      /^undecided; excludes notShown by orderNotFollowed ship.js:5/,
+    ],
+    'is awaited through unread code while the work still runs': [
+      ship(GUARD, 'try { return save(id); } finally { await kit.perform(() => free(key, token)); }'),
+      /^wrong; excludes refuted/,
+    ],
+    'is awaited through a known wrapper before the work': [
+      ship(GUARD, 'await retry(() => free(key, token)); await save(id);'),
       /^wrong; excludes refuted by workOutsideLock/,
     ],
     'gets a token that has come out of unread code': [

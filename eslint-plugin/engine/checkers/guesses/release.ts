@@ -1,11 +1,14 @@
 /** The guesses behind "nothing releases the lock", "nothing stops the timer" and "the release comes too early". */
 import { isCallResult } from '../../classify/stored-value.js';
+import { isSettled } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
 import { callStack, hasSameCalls } from '../../explore/key-context.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
 import { hasFresh, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
+import { resultShapeOf } from '../../knowledge/result-wrappers.js';
 import type { Command } from '../../models/redis/server.js';
+import { lastName } from '../../syntax.js';
 import { carriesLock } from '../exits/handover.js';
 import { promiseUseOf } from '../section/promise-use.js';
 import { findReleaseInStep, type Located } from '../section/section.js';
@@ -44,7 +47,10 @@ function findMisreadReply({ usual, faulted, lock }: Runs): Guess | undefined {
   );
 }
 
-/** The run calls a callback at once, but `defer(() => release())` does not. A call that is awaited for the release alone has sent it. */
+/**
+ * The run calls a callback at once, but `defer(() => release())` does not. A call that is awaited for the release alone has sent it,
+ * unless work follows: `await addFinalizer(() => release())` only registers it.
+ */
 export function findUnreadScheduler({ faulted, lock: { keyState, uses } }: Runs): Guess | undefined {
   const release = findReleaseInStep(faulted, keyState, uses);
   const caller = release && findUnreadCaller(release, keyState.acquire);
@@ -52,7 +58,10 @@ export function findUnreadScheduler({ faulted, lock: { keyState, uses } }: Runs)
   const tasks = caller.inputs
     .flatMap(leavesOf)
     .filter((input) => input.kind === 'function' || isCallResult(input));
-  return promiseUseOf(caller.site) === 'awaited' && tasks.length === 1 ? undefined : caller;
+  const { callee } = faulted.events[caller.eventIndex] ?? {};
+  const isKnown = callee?.kind === 'unknown' && !!resultShapeOf(callee.module, lastName(caller.site));
+  const mayRegister = !isKnown && faulted.events.slice(release.eventIndex).some(isSettled);
+  return promiseUseOf(caller.site) === 'awaited' && tasks.length === 1 && !mayRegister ? undefined : caller;
 }
 
 /** The call of unread code in whose callback something runs, unless the acquire runs in that callback too. */
