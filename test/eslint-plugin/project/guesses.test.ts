@@ -38,6 +38,16 @@ describe('the reply of an acquire', () => {
     'is still pending in an awaited object': [ship(`await new kit.Task(${TAKE}).orThrow();`), UNREAD_GUARD],
     'is still pending in a record': [ship(`await kit.verify({ isMine: ${TAKE} });`), UNREAD_GUARD],
     'is still pending in a chain that is not awaited': [ship(`kit.from(${TAKE}).orThrow();`), UNCHECKED],
+    'goes to a schema': [ship(`kit.literal(true).parse(await ${TAKE});`), UNREAD_GUARD],
+    'goes to a constructor': [ship(`new kit.Check(await ${TAKE});`), UNREAD_GUARD],
+    'is only converted': [ship(`const text = kit.format(await ${TAKE});`), UNCHECKED],
+    'goes to a callback that unread code has made': [
+      {
+        'ship.js': `${HELPERS}import * as kit from 'kit'; export async function ship(id) { ${NAMES}
+          await new Promise((resolve, reject) => redis.set(key, token, 'PX', 8000, 'NX', kit.ifOk(resolve, reject))); ${WORK} }`,
+      },
+      /^undecided; excludes notShown by refusalNotFollowed/,
+    ],
     'is the result of a callback': [ship(`await kit.until(() => ${TAKE});`), UNREAD_GUARD],
     'decides a branch through unread code': [ship(`if (kit.isNo(await ${TAKE})) return;`), UNREAD_GUARD],
     'goes there beside a callback': [

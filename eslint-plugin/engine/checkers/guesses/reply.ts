@@ -25,11 +25,13 @@ export function findUnreadGuard(runs: Runs): Guess | undefined {
     );
   const mayStop = (guess: Guess): boolean =>
     guess.eventIndex <= offence &&
-    mayThrowPast(guess, runs) &&
-    (informed.includes(guess) || standsForThrow(guess, faulted));
+    (informed.includes(guess)
+      ? mayThrow(guess, runs) || onlyValidates(guess, faulted)
+      : mayThrow(guess, runs) && standsForThrow(guess, faulted)) &&
+    wouldSkipOffence(guess, runs);
   const guard =
     [...informed, ...exclusive].find((guess) => decides(guess) || mayStop(guess)) ??
-    usual.run.guesses.find((guess) => startsAcquireAndWork(guess, runs));
+    usual.run.guesses.find((guess) => startsAcquireAndWork(guess, runs) || makesCallback(guess, runs));
   if (guard) return guard;
   // The run calls all callbacks at once, whereas `from(acquire()).pipe(switchMap(work))` waits for the reply.
   const callbacks = faulted.run.guesses
@@ -64,6 +66,11 @@ function startsAcquireAndWork({ kind, inputs, site }: Guess, { lock }: Runs): bo
   );
 }
 
+/** True for the unread `expectOk` in `client.set(…, expectOk(resolve, reject))`, whose result gets the reply. */
+const makesCallback = (guess: Guess, { lock }: Runs): boolean =>
+  lock.keyState.acquire.written.at(-1)?.guess === guess &&
+  guess.inputs.some(({ kind }) => kind === 'function' || kind === 'native');
+
 /** Unread code that is given the key before the work can ask Redis for the owner, or name the key of a command that does. */
 export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Located | undefined {
   // Each request spells the key from its own inputs. If unread code makes all of it, a caller's check is not recognised.
@@ -88,12 +95,19 @@ export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Located 
   );
 }
 
+const mayThrow = ({ kind, eventIndex }: Guess, { faulted: { events }, offence }: Runs): boolean =>
+  kind === 'relay' ||
+  (kind === 'call' && eventIndex !== offence && !returnsNormally(events[eventIndex]?.name ?? ''));
+
+/** True for `schema.parse(reply);`. A conversion or a constructor whose result is dropped can only be there to throw. */
+const onlyValidates = ({ kind, site }: Guess, { events }: Trace): boolean =>
+  (kind === 'result' || kind === 'name') &&
+  isDiscarded(site) &&
+  !events.some((log) => log.kind === 'log' && log.site === site);
+
 /** True if a throw of the unread code would skip the offence. One in a `finally` or `catch` around it happens all the same. */
-function mayThrowPast(guess: Guess, { faulted: { events }, offence }: Runs): boolean {
-  const { kind, eventIndex } = guess;
-  if (kind === 'relay') return true;
-  if (kind !== 'call' || eventIndex === offence || returnsNormally(events[eventIndex]?.name ?? ''))
-    return false;
+function wouldSkipOffence(guess: Guess, { faulted: { events }, offence }: Runs): boolean {
+  if (guess.kind === 'relay') return true;
   const event = events[offence];
   const offending = event ? listSites(locateEvent(event)) : [];
   return !listSites(guess)
