@@ -25,6 +25,7 @@ import { activationOf, isErrorHandled } from '../../../semantic/syntax/functions
 import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
 import { nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/syntax/statements.js';
+import { mayHaveType } from '../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import {
   catchObstacle,
@@ -37,7 +38,6 @@ import {
 } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
 import { findConcurrentUpdate, listWritesBetween } from '../command/match/value-updates.js';
-import { assertValueFits } from '../command/stored-value.js';
 import { recordLossInGuard } from '../command/write/check.js';
 import { writeLossWarning } from '../command/write/loss.js';
 import { listCaveats } from '../token/caveats.js';
@@ -154,10 +154,12 @@ function writeCheckFix(
     ({ value }) => !value || !compared.includes(textOf(value)),
   );
   if (write) decline('writtenAfterRead', write.call);
-  plan.comparesReply = source === 'reply' || source === 'parsedReply';
-  const update = plan.comparesReply && findConcurrentUpdate(use, uses);
+  const comparesReply = source === 'reply' || source === 'parsedReply';
+  const update = comparesReply && findConcurrentUpdate(use, uses);
   if (update) plan.caveats.push({ change: 'holderUpdatesValue', at: update });
-  if (plan.comparesReply) assertValueFits(plan, [use, ...acquires]);
+  // GET decodes its reply, which then differs from the bytes.
+  if (comparesReply && [use, ...acquires].some(({ value }) => value && mayHaveType(value, 'bytes')))
+    decline('valueType', use.value ?? use.call);
   // A SET that stores anything but the value that was compared is more than a renewal.
   const { value } = use.command;
   const role = value && textOf(value) !== token.text ? 'overwrite' : use.role;

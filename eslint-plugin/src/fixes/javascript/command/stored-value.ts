@@ -52,14 +52,10 @@ function storesJsonOnUpstash({ role, value, command }: JavaScriptUse): boolean {
 const isStrictlyCompared = ({ parent }: Node): boolean => isEquality(parent) && parent.operator.length === 3;
 
 /** Declines if the kept value cannot be compared, or a new token would not compile in its place. */
-export function assertValueFits(
-  { changesValue, comparesReply }: { readonly changesValue: boolean; readonly comparesReply: boolean },
-  uses: readonly JavaScriptUse[],
-): void {
+export function assertValueFits(uses: readonly JavaScriptUse[], changesValue: boolean): void {
   const [first] = uses;
   if (changesValue) uses.forEach(assertTakesToken);
-  else if (first && !hasTextValue(uses) && (!comparesReply || uses.some(storesBytes)))
-    decline('valueType', first.value ?? first.call);
+  else if (first && !hasTextValue(uses)) decline('valueType', first.value ?? first.call);
 }
 
 /** The token as Redis holds it: in quotes, if the acquire's wrapper stores JSON. */
@@ -88,9 +84,6 @@ function agreesWithJson(use: JavaScriptUse): boolean {
   if (use.role === 'acquire') return !!serialisedOperandOf(use);
   return !use.isAtomic && (use.guard?.owner ? restoresString(use.guard.read, 'json') : !use.value);
 }
-
-/** GET decodes its reply, which then differs from the bytes. */
-const storesBytes = ({ value }: JavaScriptUse): boolean => !!value && mayHaveType(value, 'bytes');
 
 export function assertTakesToken(use: JavaScriptUse): void {
   const { call, command, wrappers, guard } = use;

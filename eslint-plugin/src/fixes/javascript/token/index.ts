@@ -18,7 +18,6 @@ import { memoize } from '../../../semantic/memoize.js';
 import { PROJECT, WITH_TESTS } from '../../../semantic/reach.js';
 import { spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
-import { mayImportRuntime } from '../../manifest.js';
 import { weighUses } from '../../plan/concerns.js';
 import {
   addCaveats,
@@ -130,7 +129,7 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
   if (!request) {
     if (plan.changesValue && value.plainSet) decline('withoutNx', value.plainSet);
     assertRaceRemoved(plan, sites);
-    assertValueFits(plan, usesOf(sites));
+    assertValueFits(usesOf(sites), plan.changesValue);
   }
   // A lease replaces the whole value, so a fix that keeps the user's SET is better than one that leaves that value unused.
   const hasLease = [...plan.refs.values()].some(({ isLease }) => isLease);
@@ -182,7 +181,6 @@ export function swapInRuntime(
   title: 'useLease' | 'useWithLock',
   write: (section: Section) => TokenPlan | null = carryInLease,
 ): Draft | null {
-  if (title === 'useWithLock' && !mayImportRuntime(file)) return null;
   const selected = lock.acquire && selectLock(descriptionOf(file, lock, PROJECT), lock.acquire.call);
   const section = selected && matchInlineLock(selected.sites);
   if (!section || !isValuePrivate(section) || !onlyDeletes(section.release.command)) return null;

@@ -44,8 +44,6 @@ export class TokenPlan {
   unaffected: readonly LockUse[] = [];
   /** The statements and members that have only kept the old token. */
   removed: readonly Node[] = [];
-  /** True if the token is the text that a GET has just returned. */
-  comparesReply = false;
   /** Set if the token goes through the parameters of helpers. */
   move?: Move;
 
