@@ -23,25 +23,6 @@ interface Row {
   readonly steps?: (writer: StepWriter) => void;
 }
 
-/** The messages that a rule reports without a defect of the engine. */
-type RuleMessage =
-  | 'builtKey'
-  | 'comparesBytes'
-  | 'earlyRelease'
-  | 'foreignClient'
-  | 'missingArgument'
-  | 'mixedDialects'
-  | 'onlyFirstKey'
-  | 'otherDialect'
-  | 'otherScriptKeys'
-  | 'shorterThanLimit'
-  | 'syntax'
-  | 'tooLong'
-  | 'tooShort'
-  | 'uncheckedWrite'
-  | 'undefinedVariable'
-  | 'unusedFallback';
-
 const row = (id: string, en: string, zh: string, steps?: Row['steps']): Row => ({
   id,
   summary: { en, zh },
@@ -98,7 +79,7 @@ const LONGER_TTL = row(
 );
 
 /** `commands` stands for the repair of the lock's commands, which depends on all of its findings. */
-const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
+const OF_DEFECTS: Readonly<Record<Defect, Row | 'commands'>> = {
   abandonedWait: row(
     'testDeadline',
     'test a deadline before each retry, instead of rejecting from a timer',
@@ -106,7 +87,6 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
   ),
   blindDelete: 'commands',
   blindRenew: 'commands',
-  builtKey: 'commands',
   businessValue: 'commands',
   cancellableRelease: OPEN_CONTEXT,
   cannotFail: REPLY,
@@ -117,7 +97,6 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
     '给这次写入加上 TTL，或者用 KEEPTTL 保留原来的 TTL',
   ),
   compareInClient: 'commands',
-  comparesBytes: 'commands',
   compareThenRenew: 'commands',
   deafLoop: row(
     'checkLease',
@@ -135,7 +114,6 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
     '每个周期都为该键续期，续期被拒绝时停止这项任务',
   ),
   droppedRenewal: LOSS,
-  earlyRelease: AWAIT_WORK,
   endlessRenewal: row(
     'clearTimer',
     'clear the timer in the `finally` that releases',
@@ -159,11 +137,6 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
   failingRelease: CATCH,
   fixedValue: 'commands',
   floatingRelease: CATCH,
-  foreignClient: row(
-    'ioredisClient',
-    'create an ioredis client for the same server, and pass that to redlock',
-    '为同一台服务器创建 ioredis 客户端，并把它传给 redlock',
-  ),
   followerWorks: row(
     'workOnlyAsLeader',
     'start this work only while the process holds the key',
@@ -186,14 +159,8 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
     checkHoldFirst,
   ),
   lostRelease: 'commands',
-  missingArgument: row(
-    'scriptArguments',
-    'pass the script what it reads, in KEYS and ARGV',
-    '通过 KEYS 和 ARGV 传入脚本要读取的值',
-  ),
   missingExpiry: 'commands',
   missingMethod: DIALECT,
-  mixedDialects: DIALECT,
   nestedAcquire: row(
     'acquireOnce',
     'move the inner work to a function that takes no lock, and call that while the lock is held',
@@ -208,14 +175,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
   returnedWork: AWAIT_WORK,
   neverSent: OPEN_CONTEXT,
   nonAtomicExpiry: 'commands',
-  onlyFirstKey: DIALECT,
-  otherDialect: row(
-    'setOptions',
-    "write the options as the client reads them, such as `'PX', ttlMs, 'NX'` for ioredis, `{ PX: ttlMs, NX: true }` for node-redis, or `{ px: ttlMs, nx: true }` for Upstash",
-    "按客户端能识别的写法传入选项，例如 ioredis 用 `'PX', ttlMs, 'NX'`，node-redis 用 `{ PX: ttlMs, NX: true }`，Upstash 用 `{ px: ttlMs, nx: true }`",
-  ),
   otherKeyReleased: row('sameKey', 'release the very key that was acquired', '释放加锁时使用的那个键'),
-  otherScriptKeys: DIALECT,
   otherValueCompared: row(
     'sameValue',
     'pass the release the very value that the acquire stored',
@@ -257,17 +217,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
   sharedSlot: 'commands',
   sharedToken: 'commands',
   sharedWatch: 'commands',
-  shorterThanLimit: LONGER_TTL,
   staleRead: row('readUnderLock', 'read the data after the acquire', '在加锁之后再读取数据'),
   swallowedLoss: row(
     'passLossOn',
     'rethrow the error, or in a timer abort a signal that the work tests before its first write',
     '重新抛出该错误；如果在定时器里，则触发一个信号，由工作代码在第一次写入之前检查',
-  ),
-  syntax: row(
-    'correctScript',
-    'correct the script at the place that the message names',
-    '按提示的位置改正脚本',
   ),
   throwsLocked: FINALLY,
   timestampTtl: row(
@@ -275,28 +229,12 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
     'pass the duration alone, or send the time with EXAT, PXAT or EXPIREAT',
     '只传入时长，或者用 EXAT、PXAT、EXPIREAT 发送时间点',
   ),
-  tooLong: row(
-    'shorterTtl',
-    'shorten the TTL, and renew the lock during long work',
-    '缩短 TTL，并在长时间工作期间续期',
-  ),
-  tooShort: LONGER_TTL,
   unawaitedWork: AWAIT_WORK,
   uncheckedAcquire: REFUSAL,
   uncheckedRelease: row(
     'logLoss',
     'test the reply of the release, and log a warning if it is 0',
     '检查释放的返回值，为 0 时记录警告',
-  ),
-  uncheckedWrite: row(
-    'checkBeforeWrite',
-    'call `lease.throwIfLost()` before the write, or give the write a condition',
-    '在写入之前调用 `lease.throwIfLost()`，或者给写入加上条件',
-  ),
-  undefinedVariable: row(
-    'declareVariable',
-    'correct the name, or declare it with `local` and take its value from KEYS or ARGV',
-    '改正这个名字，或者用 `local` 声明它，并从 KEYS 或 ARGV 取值',
   ),
   unguardedScript: 'commands',
   unguardedWrite: row(
@@ -305,11 +243,6 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
     '只在读到的版本号或 fencing token 仍然匹配时写入，没有写入任何数据就终止',
   ),
   unrenewedLease: RENEWAL,
-  unusedFallback: row(
-    'requireToken',
-    'make the token required, and remove the branch that runs without one',
-    '把令牌改为必填，并删掉没有令牌时执行的分支',
-  ),
   waitExceedsTtl: LONGER_TTL,
   weakToken: 'commands',
   workOutsideLock: row('releaseAfterWork', 'move the release after the work', '把释放移到工作之后'),
@@ -320,7 +253,59 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
   ),
 };
 
-const BY_MESSAGE = new Map(Object.entries(REPAIRS));
+/** The messages that a rule reports without a defect of the engine. */
+const OF_RULES: Readonly<Record<string, Row | 'commands'>> = {
+  builtKey: 'commands',
+  comparesBytes: 'commands',
+  earlyRelease: AWAIT_WORK,
+  foreignClient: row(
+    'ioredisClient',
+    'create an ioredis client for the same server, and pass that to redlock',
+    '为同一台服务器创建 ioredis 客户端，并把它传给 redlock',
+  ),
+  missingArgument: row(
+    'scriptArguments',
+    'pass the script what it reads, in KEYS and ARGV',
+    '通过 KEYS 和 ARGV 传入脚本要读取的值',
+  ),
+  mixedDialects: DIALECT,
+  onlyFirstKey: DIALECT,
+  otherDialect: row(
+    'setOptions',
+    "write the options as the client reads them, such as `'PX', ttlMs, 'NX'` for ioredis, `{ PX: ttlMs, NX: true }` for node-redis, or `{ px: ttlMs, nx: true }` for Upstash",
+    "按客户端能识别的写法传入选项，例如 ioredis 用 `'PX', ttlMs, 'NX'`，node-redis 用 `{ PX: ttlMs, NX: true }`，Upstash 用 `{ px: ttlMs, nx: true }`",
+  ),
+  otherScriptKeys: DIALECT,
+  shorterThanLimit: LONGER_TTL,
+  syntax: row(
+    'correctScript',
+    'correct the script at the place that the message names',
+    '按提示的位置改正脚本',
+  ),
+  tooLong: row(
+    'shorterTtl',
+    'shorten the TTL, and renew the lock during long work',
+    '缩短 TTL，并在长时间工作期间续期',
+  ),
+  tooShort: LONGER_TTL,
+  uncheckedWrite: row(
+    'checkBeforeWrite',
+    'call `lease.throwIfLost()` before the write, or give the write a condition',
+    '在写入之前调用 `lease.throwIfLost()`，或者给写入加上条件',
+  ),
+  undefinedVariable: row(
+    'declareVariable',
+    'correct the name, or declare it with `local` and take its value from KEYS or ARGV',
+    '改正这个名字，或者用 `local` 声明它，并从 KEYS 或 ARGV 取值',
+  ),
+  unusedFallback: row(
+    'requireToken',
+    'make the token required, and remove the branch that runs without one',
+    '把令牌改为必填，并删掉没有令牌时执行的分支',
+  ),
+};
+
+const BY_MESSAGE = new Map(Object.entries({ ...OF_DEFECTS, ...OF_RULES }));
 
 /** The first message decides. Null for a message that reports no defect. */
 export function chooseRepair(situation: Situation): Row | null {
