@@ -3,6 +3,7 @@ import type { OpenFile } from '../../project/interfaces.js';
 import { isTypeScript, spanOf } from '../../semantic/sources.js';
 import { groupBy } from '../../support/groups.js';
 import type { Span } from '../../support/types.js';
+import { isWithin } from '../plan/apply.js';
 import {
   addCaveats,
   catchObstacle,
@@ -74,9 +75,7 @@ function findDroppedComment(file: OpenFile, own: readonly DraftEdit[], draft: Dr
   const comments = file.facts().sourceCode.getAllComments();
   const dropped = own
     .filter((edit) => !dropsStaleComment(edit))
-    .flatMap(({ range: [start, end] }) =>
-      comments.filter(({ range }) => start <= range[0] && range[1] <= end),
-    )
+    .flatMap((edit) => comments.filter(({ range }) => isWithin(range, edit.range)))
     .find(
       ({ value }) => !value.startsWith('*') && !draft.edits.some(({ text }) => text.includes(value.trim())),
     );

@@ -41,6 +41,29 @@ export function mapRange([start, end]: Range, edits: readonly Edit[]): Range {
   return [newStart, newEnd];
 }
 
+/** An edit with the range of its text in the result. */
+export interface PlacedEdit extends Edit {
+  readonly placed: Range;
+}
+
+export function placeEdits(edits: readonly Edit[]): PlacedEdit[] {
+  let growth = 0;
+  return edits.map(({ range, text }) => {
+    const start = range[0] + growth;
+    growth += text.length - (range[1] - range[0]);
+    return { range, text, placed: [start, start + text.length] };
+  });
+}
+
+/** @param offset in the result, outside the text of all edits */
+export function oldOffsetOf(offset: number, edits: readonly PlacedEdit[]): number {
+  const previous = edits.findLast(({ placed }) => placed[1] <= offset);
+  return previous ? offset - previous.placed[1] + previous.range[1] : offset;
+}
+
+export const findEditAround = ([start, end]: Range, edits: readonly PlacedEdit[]): PlacedEdit | undefined =>
+  edits.find(({ placed }) => placed[0] <= start && end <= placed[1]);
+
 /** A range of the new text that differs from the old one. */
 interface Difference {
   readonly after: Range;
@@ -49,12 +72,7 @@ interface Difference {
 
 /** Inserted text maps to fractional offsets, so that old nodes keep their offsets and new ones get distinct ones. */
 export function mapOffsetsBack(text: string, edits: readonly Edit[]): (offset: number) => number {
-  let growth = 0;
-  const differences = edits.flatMap((edit) => {
-    const found = alignWords(text, edit, edit.range[0] + growth);
-    growth += edit.text.length - (edit.range[1] - edit.range[0]);
-    return found;
-  });
+  const differences = placeEdits(edits).flatMap((edit) => alignWords(text, edit));
   return (offset) => {
     const difference = differences.findLast(({ after }) => after[0] <= offset);
     if (!difference) return offset;
@@ -70,7 +88,7 @@ export function mapOffsetsBack(text: string, edits: readonly Edit[]): (offset: n
 export const WORD = /[\p{ID_Continue}$]+/gu;
 
 /** Words in both texts keep their offsets, as `client()` does from `client().del(key)` to `release(client(), key)`. */
-function alignWords(text: string, { range, text: added }: Edit, newStart: number): Difference[] {
+function alignWords(text: string, { range, text: added, placed: [newStart] }: PlacedEdit): Difference[] {
   const words = [...added.matchAll(WORD)];
   const differences: Difference[] = [];
   let [before, after] = [range[0], newStart];

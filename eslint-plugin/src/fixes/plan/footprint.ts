@@ -5,7 +5,7 @@ import { nodesIn } from '../../semantic/sources.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { Node, SourceCode } from '../../support/types.js';
 import type { Edit, FileChange, Footprint, Rewrite } from '../result.js';
-import { applyEdits, isWithin, WORD } from './apply.js';
+import { applyEdits, isWithin, mapRange, WORD } from './apply.js';
 
 export function footprintOf(source: SourceCode, { edits }: FileChange): Footprint {
   const functionAt = ({ range }: Edit): Node | undefined => {
@@ -43,12 +43,7 @@ export function chainFixes<Item extends { readonly fix: Rewrite }>(items: readon
     const [change] = item.fix.files;
     if (!change || items.length === 1) return item;
     const own = change.edits.filter((edit) => !applied.some(({ range }) => range[0] === edit.range[0]));
-    const edits = own.map(({ range: [start, end], text: code }): Edit => {
-      const shift = applied
-        .filter(({ range }) => range[1] <= start)
-        .reduce((sum, { range, text: other }) => sum + other.length - (range[1] - range[0]), 0);
-      return { range: [start + shift, end + shift], text: code };
-    });
+    const edits = own.map((edit): Edit => ({ ...edit, range: mapRange(edit.range, applied) }));
     applied.push(...own);
     const before = text ?? change.before;
     text = applyEdits(before, edits);

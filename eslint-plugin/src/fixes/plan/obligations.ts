@@ -15,6 +15,7 @@ import { once } from '../../support/once.js';
 import type { Node, Span } from '../../support/types.js';
 import type { FixRequest } from '../request.js';
 import type { FileChange } from '../result.js';
+import { isWithin } from './apply.js';
 import { Obstacle, type Caveat, type Draft } from './draft.js';
 import { spanBeforeFix, type Verifiers } from './verify.js';
 import { listUserFiles } from '../../project/helpers/uses.js';
@@ -44,10 +45,7 @@ export function verifyOtherLocks(
 ): Caveat[] {
   if (file.language || !lock) return [];
   const editsHelper = (call: Node): boolean =>
-    signatures.some(
-      ({ path, range }) =>
-        path === findFile(call)?.path && range[0] <= call.range[0] && call.range[1] <= range[1],
-    );
+    signatures.some(({ path, range }) => path === findFile(call)?.path && isWithin(call.range, range));
   const helpers = [...new Set(lock.commands.flatMap(({ command }) => command.callStack))].filter(editsHelper);
   const callers = new Set(helpers.flatMap(listCallersOf));
   for (const { path } of [file, ...files]) callers.delete(path);

@@ -3,10 +3,9 @@ import { childrenOf, isFunction } from 'lockproof-engine/syntax';
 import type { OpenFile } from '../../../project/interfaces.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
-import { applyEdits, normalizeEdits } from '../../plan/apply.js';
+import { applyEdits, findEditAround, normalizeEdits, oldOffsetOf, placeEdits } from '../../plan/apply.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import type { Edit } from '../../result.js';
-import { findEditAround, oldOffsetOf, placeEdits } from '../text/reflow.js';
 
 interface NewReads {
   /** The offsets, in the old text, of the names that declare these variables. */

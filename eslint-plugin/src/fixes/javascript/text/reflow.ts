@@ -9,17 +9,19 @@
 import type { OpenFile } from '../../../project/interfaces.js';
 import { sourceOf } from '../../../semantic/sources.js';
 import type { Range } from '../../../support/types.js';
-import { applyEdits, normalizeEdits } from '../../plan/apply.js';
+import {
+  applyEdits,
+  findEditAround,
+  normalizeEdits,
+  oldOffsetOf,
+  placeEdits,
+  type PlacedEdit,
+} from '../../plan/apply.js';
 import type { Edit, FileChange } from '../../result.js';
 import { OF_NEXT_LINE } from '../import/header.js';
 import { newlineOf } from '../import/text.js';
 import { columnsOf, layoutOf, type Layout } from './layout.js';
 import { listGroups, type Group } from './line-breaks.js';
-
-/** An edit with the range of its text in the result. */
-interface PlacedEdit extends Edit {
-  readonly placed: Range;
-}
 
 export function reflow(file: OpenFile, change: FileChange): FileChange {
   const { path, before } = change;
@@ -41,24 +43,6 @@ function closeGap(text: string, edit: Edit): Edit {
     ? { range: [start - above.length, end], text: '' }
     : edit;
 }
-
-export function placeEdits(edits: readonly Edit[]): PlacedEdit[] {
-  let growth = 0;
-  return edits.map(({ range, text }) => {
-    const start = range[0] + growth;
-    growth += text.length - (range[1] - range[0]);
-    return { range, text, placed: [start, start + text.length] };
-  });
-}
-
-/** @param offset in the result, outside the text of all edits */
-export function oldOffsetOf(offset: number, edits: readonly PlacedEdit[]): number {
-  const previous = edits.findLast(({ placed }) => placed[1] <= offset);
-  return previous ? offset - previous.placed[1] + previous.range[1] : offset;
-}
-
-export const findEditAround = ([start, end]: Range, edits: readonly PlacedEdit[]): PlacedEdit | undefined =>
-  edits.find(({ placed }) => placed[0] <= start && end <= placed[1]);
 
 /** Edits of the old text with the effect of both lists. Each break replaces at most one character, so none straddles an edit. */
 function compose(edits: readonly PlacedEdit[], breaks: readonly Edit[]): Edit[] | null {

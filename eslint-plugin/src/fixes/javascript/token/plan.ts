@@ -26,6 +26,7 @@ import { decline, type Caveat, type Draft, type DraftEdit } from '../../plan/dra
 import { convertedBy } from '../command/operands.js';
 import { findSerialised, isRecord } from '../command/stored-value.js';
 import type { TokenRef } from '../command/token-ref.js';
+import { editRange } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import type { Move } from './move/match.js';
 
@@ -87,13 +88,11 @@ function addTokenField(value: Node, field: string): string | null {
     const copy = `JSON.stringify({ ...JSON.parse(${textOf(value)}), ${field} })`;
     return isJson && hasPlainFields(record) ? copy : null;
   }
-  const { text } = sourceOf(value);
-  const rewrite = ({ range }: Node, code: string): string =>
-    text.slice(value.range[0], range[0]) + code + text.slice(range[1], value.range[1]);
+  const rewrite = ({ range }: Node, text: string): string => editRange(value, value.range, [{ range, text }]);
   if (isExtensible(record)) return rewrite(record, `{ ...${textOf(record)}, ${field} }`);
   const last = record.type === 'ObjectExpression' && record.properties.at(-1);
   if (!last || objectProperty(record, 'token')) return null;
-  const gap = text.slice(record.range[0] + 1, record.properties[0]?.range[0]);
+  const gap = sourceOf(value).text.slice(record.range[0] + 1, record.properties[0]?.range[0]);
   return rewrite(last, `${textOf(last)},${/^\s+$/.test(gap) ? gap : ' '}${field}`);
 }
 
