@@ -15,7 +15,7 @@ import {
   type ScriptForm,
 } from 'lockproof-engine/clients';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, stringValue } from '../../../semantic/syntax/ast.js';
+import { calledOn, calleeName, membersOf, stringValue } from '../../../semantic/syntax/ast.js';
 import { clientsOf, libraryOf } from '../../../semantic/redis/clients.js';
 import { batchOf, callbackOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
@@ -39,7 +39,7 @@ import {
   withSettings,
 } from './client.js';
 import { repliesNumbersAsText } from './custom-client.js';
-import { membersOf, type Shape } from '../signature/shapes.js';
+import type { Shape } from '../signature/shapes.js';
 
 /** `words` is `send('EVAL', S, '1', key)`. The two other raw forms have the list of their namesakes. */
 export type ArgumentForm = ScriptForm | 'words';

@@ -7,7 +7,7 @@ import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.j
 import { chainedCall } from '../../../semantic/syntax/functions.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { widenTest } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, textOf } from '../../../semantic/sources.js';
+import { commandAt, textOf } from '../../../semantic/sources.js';
 import { asConstant, bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
@@ -72,7 +72,7 @@ function matchBatch({
   call,
 }: RedisCommand): { client: Node; acquire: RedisCommand; exec: CallExpression } | null {
   const previous = objectOf(call);
-  const acquire = previous && fileOf(call).facts().commandOf.get(previous);
+  const acquire = previous && commandAt(previous);
   const [multi, exec] = [objectOf(previous), chainedCall(call)];
   const client = objectOf(multi);
   const isBare = (node: Node | null, name: string): boolean =>

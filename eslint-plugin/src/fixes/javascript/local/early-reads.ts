@@ -8,7 +8,7 @@ import { invocationOf, isInvocation } from '../../../semantic/syntax/functions.j
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { commandAt, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { logCallAround } from '../../../semantic/flow/trace.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
@@ -28,7 +28,7 @@ export function mayChangeBefore(operand: Node, acquire: CallExpression, statemen
   const names = new Set(changeable.map(propertyName));
   const isChange = (node: Node): boolean =>
     isInvocation(node)
-      ? !isPure(node) && !isLogCall(node) && !logCallAround(node) && !fileOf(node).facts().commandOf.has(node)
+      ? !isPure(node) && !isLogCall(node) && !logCallAround(node) && !commandAt(node)
       : isWriteTarget(node) && (changeable.some(isInvocation) || names.has(propertyName(node)));
   return (
     changeable.length > 0 &&

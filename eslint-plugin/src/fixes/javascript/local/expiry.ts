@@ -22,7 +22,7 @@ import { isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/so
 import { statementsIn } from '../../../semantic/syntax/statements.js';
 import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
 import { mayHaveType } from '../../../semantic/types/infer.js';
-import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
+import { bindingOf, isReassigned, variablesIn } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { decline, doubtsAt, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
@@ -83,8 +83,8 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
 }
 
 const isDeclaredLater = (ttl: Node, acquire: Node): boolean =>
-  nodesIn(ttl).some((node) =>
-    bindingOf(node)?.identifiers.some((name) => name.range[0] > acquire.range[0] && functionOf(name)),
+  variablesIn(ttl).some(({ identifiers }) =>
+    identifiers.some((name) => name.range[0] > acquire.range[0] && functionOf(name)),
   );
 
 /** True if a `catch` takes an error of the EXPIRE, such as for a TTL that is no integer, but would not take that of the acquire. */

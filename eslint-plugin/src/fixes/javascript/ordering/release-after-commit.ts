@@ -1,7 +1,7 @@
 /** Swaps a release with the commit that directly follows it, or a transaction with the lock call that is its whole body. */
 import { contains } from 'lockproof-engine/syntax';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
-import { nextStatement, statementOf } from '../../../semantic/syntax/statements.js';
+import { nextStatement, onlyStatementOf, statementOf } from '../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
@@ -58,7 +58,7 @@ function rangeOfParameters(fn: TSESTree.ArrowFunctionExpression): Range {
 }
 
 function onlyCallOf(node: Node | null | undefined): Node | null | undefined {
-  if (node?.type === 'BlockStatement') return node.body.length === 1 ? onlyCallOf(node.body[0]) : null;
+  if (node?.type === 'BlockStatement') return onlyCallOf(onlyStatementOf(node));
   if (node?.type === 'ExpressionStatement')
     return node.expression.type === 'AwaitExpression' ? node.expression.argument : null;
   return node?.type === 'ReturnStatement' || node?.type === 'AwaitExpression'

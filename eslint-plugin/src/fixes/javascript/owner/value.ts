@@ -171,10 +171,9 @@ function listFields(record: Node, names: readonly string[]): Node[] {
   );
   const passed = own.flatMap((read) => {
     const { parent } = read;
-    const fn = parent?.type === 'CallExpression' ? targetOf(parent.callee) : null;
-    return fn && parent?.type === 'CallExpression'
-      ? readsOfName(parametersOf(fn)[parent.arguments.findIndex((one) => one === read)])
-      : [];
+    if (parent?.type !== 'CallExpression') return [];
+    const fn = targetOf(parent.callee);
+    return fn ? readsOfName(parametersOf(fn)[parent.arguments.findIndex((one) => one === read)]) : [];
   });
   return [...own, ...passed].flatMap(({ parent }) =>
     parent?.type === 'MemberExpression' && !parent.optional && names.includes(nameOf(parent) ?? '')

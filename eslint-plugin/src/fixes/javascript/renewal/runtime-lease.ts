@@ -11,7 +11,7 @@ import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { commandAt, fileOf, hasNodeOfType } from '../../../semantic/sources.js';
+import { commandAt, hasNodeOfType } from '../../../semantic/sources.js';
 import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import { isReassigned } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -73,11 +73,10 @@ function matchEnd({ acquire, work }: WorkSection): Wrap | null {
   const first =
     findFirstHeld(siblings.slice(siblings.indexOf(common) + Number(isOwnStatement)), acquire) ?? common;
   const cleanUp = first.type === 'TryStatement' && findFirstHeld(first.finalizer?.body ?? [], acquire);
-  const isDirect = (release: Node): boolean => fileOf(release).facts().commandOf.has(release);
-  if (cleanUp && releases.some((release) => isDirect(release) && startsWith(cleanUp, release))) return null;
+  if (cleanUp && releases.some((release) => commandAt(release) && startsWith(cleanUp, release))) return null;
   // After `letExpire()`, a lease's own release sends nothing.
   const floating = releases.find(
-    (release) => !isDirect(release) && release.parent?.type !== 'AwaitExpression',
+    (release) => !commandAt(release) && release.parent?.type !== 'AwaitExpression',
   );
   return floating ? decline('releaseNotInFinally', floating) : matchWrap(first, releases);
 }

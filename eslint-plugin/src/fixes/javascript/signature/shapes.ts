@@ -12,6 +12,3 @@ export function findOwnShape(type: Node | undefined): Shape | null {
     type?.type === 'TSTypeReference' ? instantiate(valuesOf(type.typeName), PROJECT) : [];
   return only?.kind === 'shape' && !another ? only.node : null;
 }
-
-export const membersOf = (type: Shape | null): TSESTree.TypeElement[] =>
-  type?.type === 'TSInterfaceBody' ? type.body : (type?.members ?? []);

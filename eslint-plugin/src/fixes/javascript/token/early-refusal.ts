@@ -11,7 +11,7 @@ import { onlyShowsValue, readsOnlyFields } from '../../../project/description/us
 import { isWrapper } from '../../../project/key-search/keys.js';
 import type { OpenFile } from '../../../project/interfaces.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
-import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
+import { commandAt, fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import { implementationsOf } from '../../../semantic/resolution/targets.js';
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
@@ -92,7 +92,7 @@ function findObstacleOfRelease({ command: { site, activation } }: TracedCommand)
   return call?.type === 'CallExpression' &&
     isWrapper(fn, key) &&
     fileOf(call) !== fileOf(site) &&
-    !fileOf(call).facts().commandOf.has(call) &&
+    !commandAt(call) &&
     !implementationsOf(call.callee).some((one) => one === fn)
     ? new Obstacle('sentElsewhere', spanOf(call))
     : null;

@@ -11,7 +11,7 @@ import {
 } from '../../../../semantic/syntax/ast.js';
 import { isInCleanup } from '../../../../semantic/syntax/functions.js';
 import { holderOf } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, hasNodeOfType, nodesIn } from '../../../../semantic/sources.js';
+import { commandAt, hasNodeOfType, nodesIn } from '../../../../semantic/sources.js';
 import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.js';
 import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
@@ -69,7 +69,7 @@ function onlySends(fn: FunctionNode, command: CallExpression): boolean {
   return nodesIn(fn.body).every((node) => {
     if (node.type !== 'AwaitExpression' || contains(node, command) || contains(command, node)) return true;
     const awaited = unwrap(node);
-    const op = fileOf(fn).facts().commandOf.get(awaited)?.op;
+    const op = commandAt(awaited)?.op;
     const name = propertyName(awaited.type === 'CallExpression' ? awaited.callee : awaited) ?? '';
     return (
       op === 'get' || op === 'exists' || (!!client && holderOf(node) === client) || PREPARES_CLIENT.test(name)

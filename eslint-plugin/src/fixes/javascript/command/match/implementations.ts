@@ -17,7 +17,7 @@ import { resultsOf } from '../../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isPure } from '../../../../semantic/effects/purity.js';
 import { PROJECT } from '../../../../semantic/reach.js';
-import { commandsIn, fileOf, nodesOfType, textOf } from '../../../../semantic/sources.js';
+import { commandAt, commandsIn, nodesOfType, textOf } from '../../../../semantic/sources.js';
 import { argumentOfSerialiser } from '../../../../semantic/flow/string-argument.js';
 import { targetsOf } from '../../../../semantic/resolution/targets.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
@@ -47,12 +47,11 @@ export const listOtherTargets = (use: JavaScriptUse): FunctionNode[] =>
 /** Declines for a function that may reach Redis in a way of its own. */
 export function matchImplementation(fn: FunctionNode, use: JavaScriptUse): Implementation {
   if (fn === wrapperAround(use.command.call, use.command)) return { fn, kind: 'sends', command: use.command };
-  const { commandOf } = fileOf(fn).facts();
   const isOwnFunction = (call: CallExpression): boolean => !targetsOf(call).gap;
   const calls = nodesOfType(fn.body, 'CallExpression').filter(
     (call) =>
       use.wrappers.includes(call) ||
-      ((calleeName(call) === functionName(fn) || commandOf.get(call)?.op === use.command.op) &&
+      ((calleeName(call) === functionName(fn) || commandAt(call)?.op === use.command.op) &&
         isOwnFunction(call)),
   );
   const [command, another] = commandsIn(fn).filter(({ call }) => !calls.includes(call) && !isLocal(call));

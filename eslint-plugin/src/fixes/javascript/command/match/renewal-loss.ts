@@ -1,5 +1,5 @@
 /** Decides how the request learns that a renewal, whose reply it has ignored so far, found the lock lost. */
-import { alwaysExits, ancestorsOf, isLoop } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsInFunction, ancestorsOf, isLoop } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
 import {
@@ -104,6 +104,4 @@ function isOnlyAwaitedByWork(fn: FunctionNode): boolean {
 
 /** The `finally` shows that the function is the request, and releases the lock after the error. */
 const isInTryOfOwnFunction = (call: CallExpression): boolean =>
-  ancestorsOf(call).some(
-    (node) => node.type === 'TryStatement' && node.finalizer && functionOf(node) === functionOf(call),
-  );
+  ancestorsInFunction(call).some((node) => node.type === 'TryStatement' && node.finalizer);

@@ -1,11 +1,10 @@
 /** Recognises the command that a project sends when its script has failed. That command has to work on a server which refuses scripts. */
 import { ancestorsOf, contains, isFunction, protectedBlockOf } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, unwrap } from '../../../../semantic/syntax/ast.js';
-import type { RedisCommand } from '../../../../semantic/redis/commands.js';
 import { isInvocation } from '../../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { callersOf } from '../../../../semantic/resolution/references.js';
-import { fileOf, nodesIn } from '../../../../semantic/sources.js';
+import { commandAt, nodesIn } from '../../../../semantic/sources.js';
 import { resolve } from '../../../../semantic/resolution/values.js';
 import type { Node } from '../../../../support/types.js';
 
@@ -21,9 +20,8 @@ export function isFallbackOfScript(call: Node, seen: readonly Node[] = []): bool
 
 /** False if the attempt also waits for an acquire or for work, whose errors the handler is there for. */
 function onlyTriesScript(attempt: Node): boolean {
-  const { commandOf } = fileOf(attempt).facts();
   const nodes = nodesIn(attempt).filter((node) => functionOf(node) === functionOf(attempt));
-  const commands = nodes.flatMap((node): RedisCommand | [] => commandOf.get(node) ?? []);
+  const commands = nodes.flatMap((node) => commandAt(node) ?? []);
   const belongsToCommand = (awaited: Node): boolean =>
     commands.some(
       ({ call, receiver }) =>

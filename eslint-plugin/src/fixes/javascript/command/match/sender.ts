@@ -1,6 +1,6 @@
 /** Decides how a compare-and-delete or compare-and-expire is sent: by the runtime, or by the client's own `eval`. */
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
-import { contains } from 'lockproof-engine/syntax';
+import { contains, isOfType } from 'lockproof-engine/syntax';
 import { isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/syntax/ast.js';
@@ -142,8 +142,7 @@ function matchClient(
 ): Pick<DirectSender, 'client' | 'lookup'> {
   const { call, guard } = use;
   const isComputed = (node: Node): boolean =>
-    node.type === 'CallExpression' ||
-    node.type === 'AwaitExpression' ||
+    isOfType(node, 'CallExpression', 'AwaitExpression') ||
     (node.type === 'MemberExpression' && node.computed);
   if (!isOptionalChain(call) || !nodesIn(value).some(isComputed)) return { client: clientText(use) };
   const statement = statementStartingWith(replyNode(call));

@@ -7,6 +7,7 @@
 import { dialectOf } from 'lockproof-engine/clients';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
+import { membersOf } from '../../../../semantic/syntax/ast.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
@@ -23,7 +24,7 @@ import type { Declaration, Names } from '../../text/names.js';
 import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm } from '../channel.js';
 import type { DirectSender, Script } from '../match/sender.js';
 import type { TokenRef } from '../token-ref.js';
-import { membersOf, type Shape } from '../../signature/shapes.js';
+import type { Shape } from '../../signature/shapes.js';
 
 /** The command to rewrite, and how generated code names its operands there. */
 export interface Target {

@@ -8,7 +8,7 @@
  *     if (await lock(key)) await unlock(key);       if (await lock(key, token)) await unlock(key, token);
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import { calledOn, stringValue } from '../../../../semantic/syntax/ast.js';
+import { calledOn, membersOf, stringValue } from '../../../../semantic/syntax/ast.js';
 import { parametersOf } from '../../../../semantic/syntax/functions.js';
 import { inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.js';
 import { findPreferredRead } from '../../../../semantic/redis/optional-token.js';
@@ -18,7 +18,7 @@ import type { CallExpression, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { existingRef, stringRef, type TokenRef } from '../../command/token-ref.js';
 import { skipRefusedCallers } from '../../command/write/held.js';
-import { membersOf, type Shape } from '../../signature/shapes.js';
+import type { Shape } from '../../signature/shapes.js';
 import {
   allowRequiredAt,
   documentParameter,
@@ -225,7 +225,7 @@ function widen(
  * @param isCopied true if another optional token is assigned to it, which `exactOptionalPropertyTypes` would reject
  */
 export function addTokenMember(type: Shape | null, isCopied: boolean, name = OPTION): DraftEdit[] {
-  const members = membersOf(type);
+  const members = type ? membersOf(type) : [];
   const last = members.at(-1);
   if (!type || !last || members.some((member) => 'key' in member && propertyName(member.key) === name))
     return [];

@@ -2,6 +2,7 @@
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { familyOf } from '../../../../project/description/sites/callers.js';
 import { findCheckAround, type TokenCheck } from '../../../../project/description/uses/token-check.js';
+import { membersOf } from '../../../../semantic/syntax/ast.js';
 import type { Signature } from '../../../../semantic/types/contracts.js';
 import { parametersOf, patternOf } from '../../../../semantic/syntax/functions.js';
 import { defaultOf, inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.js';
@@ -9,7 +10,7 @@ import { findTokenBranch } from '../../../../semantic/redis/optional-token.js';
 import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
-import { findOwnShape, membersOf } from '../../signature/shapes.js';
+import { findOwnShape } from '../../signature/shapes.js';
 import { annotatedTypeOf } from '../../signature/write.js';
 
 export interface Tightening extends Input {
@@ -87,7 +88,8 @@ function findOwnMember({ fn, index, option }: Input): Node | undefined {
       projectOf(fn)
         .filesContaining(name)
         .some((path) => path !== fileOf(fn).path));
-  return membersOf(isShared ? null : findOwnShape(declared)).find(
+  const shape = isShared ? null : findOwnShape(declared);
+  return (shape ? membersOf(shape) : []).find(
     (member) => member.type === 'TSPropertySignature' && propertyName(member.key) === option,
   );
 }
