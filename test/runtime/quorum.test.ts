@@ -9,7 +9,9 @@ import {
   type FaultProxy,
   type RedisServer,
 } from 'lockproof/testing';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { ADAPTER, type ClientAdapter } from '../../runtime/src/clients/adapter.js';
+import { patientQuorum } from '../support/quorum.js';
 import { until } from '../support/until.js';
 
 interface Node {
@@ -22,6 +24,9 @@ interface Node {
 
 let nodes: [Node, Node, Node];
 let locks: Locks;
+/** For the tests in which the servers disagree. */
+let patient: Locks;
+let clock: VirtualClock;
 let key: string;
 let made = 0;
 
@@ -48,6 +53,9 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   key = `order:lock:${String(made++)}`;
+  clock = new VirtualClock();
+  const clients = nodes.map(({ client }) => client);
+  patient = createLocks(patientQuorum(clients, clock), { ttlMs: 10_000 });
 });
 afterEach(() => {
   for (const { proxy } of nodes) proxy.flow();
@@ -65,6 +73,8 @@ const stored = (): Promise<(string | null)[]> => Promise.all(nodes.map(({ direct
 /** An acquire returns as soon as a majority has granted it. */
 const untilAllHave = ({ token }: LockLease): Promise<void> =>
   until('all have it', async () => (await stored()).every((each) => each === token));
+/** A vote leaves the slowest server behind. Its reply to a PING follows all that it was sent before. */
+const untilCaughtUp = (): Promise<unknown> => Promise.all(nodes.map(({ client }) => client.ping()));
 
 test('one token on all servers; another holder is refused until the release', async () => {
   const lease = await locks.acquire(key);
@@ -85,12 +95,29 @@ test('an unresponsive server delays no step', async () => {
 
 test('another client on one server is outvoted; on two, nothing of ours stays behind', async () => {
   await nodes[0].direct.set(key, 'somebody', 'PX', 30_000);
-  const lease = await locks.acquire(key);
+  const lease = await patient.acquire(key);
   expect(await lease.release()).toEqual({ released: true });
   await nodes[1].direct.set(key, 'somebody', 'PX', 30_000);
-  expect(await locks.tryAcquire(key)).toBeNull();
+  expect(await patient.tryAcquire(key)).toBeNull();
+  await untilCaughtUp();
   await until('the third is free', async () => (await nodes[2].direct.get(key)) === null);
   expect(await stored()).toEqual(['somebody', 'somebody', null]);
+});
+
+test.each([
+  [49, true],
+  [51, false],
+])('after a split vote, the grant of a server that takes %i ms counts: %s', async (delayMs, counts) => {
+  const create = (): InMemoryRedis => new InMemoryRedis({ clock });
+  const [held, free, slow] = [create(), create(), create()];
+  await held.set(key, 'somebody', 30_000);
+  const adapter = Reflect.get(slow, ADAPTER) as ClientAdapter;
+  vi.spyOn(adapter, 'eval').mockImplementationOnce(async (...call) => {
+    await clock.advance(delayMs);
+    return adapter.eval(...call);
+  });
+  const lease = await createLocks([held, free, slow]).tryAcquire(key, { ttlMs: 10_000 });
+  expect(lease !== null).toBe(counts);
 });
 
 test('without a majority the acquire fails, and the error says why', async () => {
@@ -106,19 +133,23 @@ test('without a majority the acquire fails, and the error says why', async () =>
 });
 
 test('a lease that most servers have lost is lost at the next renewal', async () => {
-  const lease = await locks.acquire(key, { ttlMs: 10_000, renew: true });
+  const lease = await patient.acquire(key, { ttlMs: 9_000, renew: true });
   await untilAllHave(lease);
   await Promise.all(nodes.slice(1).map(({ direct }) => direct.del(key)));
+  await clock.advance(3_000);
   await until('the loss is heard', () => lease.signal.aborted);
-  expect(lease.signal.reason).toMatchObject({ code: 'LOCKPROOF_LOST' });
+  expect(lease.signal.reason).toMatchObject({ code: 'LOCKPROOF_LOST', reason: 'expired' });
 });
 
 test('a lease outlives a restart of one server after the other, each of which comes back empty', async () => {
-  const lease = await locks.acquire(key, { ttlMs: 20_000 });
-  for (const { direct } of nodes) {
+  const lease = await patient.acquire(key, { ttlMs: 20_000 });
+  for (const { client, direct } of nodes) {
     await direct.flushall();
     expect(await lease.renew()).toBe(true);
     await until('it has the lock again', async () => (await direct.get(key)) === lease.token);
+    // The reply to the restore starts a vote that checks it. That must not find the next server empty as well.
+    await client.ping();
+    await untilCaughtUp();
   }
   expect(await lease.release()).toEqual({ released: true });
   await until('all are free', async () => (await stored()).every((token) => token === null));
@@ -178,7 +209,6 @@ test('an invalid quorum is refused with a hint', () => {
 });
 
 test('inspect does not wait for a silent member', async () => {
-  const clock = new VirtualClock();
   const [first, second] = [new InMemoryRedis({ clock }), new InMemoryRedis({ clock })];
   const silent = { eval: () => new Promise(() => undefined) };
   // No timeout fires unless the clock advances.

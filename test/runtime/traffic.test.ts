@@ -6,6 +6,7 @@ import { startFaultProxy } from 'lockproof/testing';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { patientQuorum } from '../support/quorum.js';
 import { ownRedis } from '../support/redis.js';
 import { until } from '../support/until.js';
 import { startUpstashFront } from '../support/upstash-front.js';
@@ -65,9 +66,10 @@ test('a slow member of a quorum keeps no lock after a renewal and a release by t
   await Promise.all(members.map((member) => member.set('own', 'token', 'PX', TTL.ttlMs)));
   await client.script('FLUSH');
   await redis.config('RESETSTAT');
+  const quorum = patientQuorum(members);
   proxy.holdRequests();
-  expect(await renewLease(members, 'own', 'token', TTL.ttlMs)).toBe(true);
-  expect(await releaseLease(members, 'own', 'token')).toEqual({ released: true });
+  expect(await renewLease(quorum, 'own', 'token', TTL.ttlMs)).toBe(true);
+  expect(await releaseLease(quorum, 'own', 'token')).toEqual({ released: true });
   proxy.flow();
   await until('the late renewal has restored it', async () =>
     (await redis.info('commandstats')).includes('cmdstat_set:'),
