@@ -1,5 +1,6 @@
 /** Limits what a quorum sends to a dead or frozen member, whose client would keep every command until the member is back. */
 import type { ClientAdapter } from './clients/adapter.js';
+import { getOrCreate } from './get-or-create.js';
 
 /** A member is stalled once it has missed this many votes in a row, over at least this time. A burst alone is no stall. */
 const MAX_MISSED_VOTES = 100;
@@ -56,11 +57,5 @@ class Backlog {
 /** By client, because a caller may pass a new list of the same clients to each call. */
 const backlogs = new WeakMap<ClientAdapter, Backlog>();
 
-export function backlogOf(member: ClientAdapter): Backlog {
-  let backlog = backlogs.get(member);
-  if (!backlog) {
-    backlog = new Backlog();
-    backlogs.set(member, backlog);
-  }
-  return backlog;
-}
+export const backlogOf = (member: ClientAdapter): Backlog =>
+  getOrCreate(backlogs, member, () => new Backlog());

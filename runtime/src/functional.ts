@@ -1,21 +1,15 @@
 /** The methods of `Locks` as functions that take the client first. */
 import type { LockKeys, OptionsInput } from './arguments.js';
 import { adapterOf, type RedisClient } from './clients/index.js';
+import { getOrCreate } from './get-or-create.js';
 import type { LockLease } from './lease.js';
 import { Locks } from './locks.js';
 import type { Work } from './work.js';
 
 const locksByClient = new WeakMap<object, Locks>();
 
-function locksOf(client: RedisClient): Locks {
-  const redis = adapterOf(client);
-  let locks = locksByClient.get(client);
-  if (!locks) {
-    locks = new Locks(redis, {});
-    locksByClient.set(client, locks);
-  }
-  return locks;
-}
+const locksOf = (client: RedisClient): Locks =>
+  getOrCreate(locksByClient, client, () => new Locks(adapterOf(client), {}));
 
 /** {@link Locks.tryAcquire} with the client first. */
 export async function tryAcquireLease(

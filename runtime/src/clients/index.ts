@@ -3,6 +3,7 @@
  * forward `in`. A library's adapter is used only if the state that it reads is visible; any other wrapper is opaque.
  */
 import { show, wrongType } from '../arguments.js';
+import { getOrCreate } from '../get-or-create.js';
 import { hidesItsMembers } from '../proxies.js';
 import { quorumOf } from '../quorum.js';
 import { ADAPTER, type ClientAdapter, type RedisAdapter } from './adapter.js';
@@ -34,24 +35,14 @@ const quorums = new WeakMap<readonly unknown[], RedisAdapter>();
 /** Returns the adapter of a client or quorum. Throws a TypeError for an unsupported value. */
 export function adapterOf(client: unknown): RedisAdapter {
   if (!Array.isArray(client)) return adapterOfOne(client);
-  let quorum = quorums.get(client);
-  if (!quorum) {
-    quorum = quorumOf(client.map(adapterOfOne));
-    quorums.set(client, quorum);
-  }
-  return quorum;
+  return getOrCreate(quorums, client, () => quorumOf(client.map(adapterOfOne)));
 }
 
 function adapterOfOne(client: unknown): ClientAdapter {
   if (!isObject(client) && typeof client !== 'function') {
     return wrongType(`client must be a Redis client, got ${show(client)}: ${EXPECTED}`);
   }
-  let adapter = adapters.get(client);
-  if (!adapter) {
-    adapter = hidesItsMembers(client) ? opaque(client) : detect(client);
-    adapters.set(client, adapter);
-  }
-  return adapter;
+  return getOrCreate(adapters, client, () => (hidesItsMembers(client) ? opaque(client) : detect(client)));
 }
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;

@@ -2,6 +2,7 @@
 import type { RedisAdapter, Subscription } from '../clients/adapter.js';
 import type { Timer } from '../clock.js';
 import type { QueueRequest } from '../commands/acquire.js';
+import { getOrCreate } from '../get-or-create.js';
 import { resolveTarget } from '../keys.js';
 import { LEAVE } from '../scripts/index.js';
 import { CHANNEL_PREFIX, REMOTE_CHANNEL_PREFIX } from '../scripts/protocol.js';
@@ -101,11 +102,5 @@ class Subscriber {
 
 const subscribers = new WeakMap<RedisAdapter, Subscriber>();
 
-export function subscriberOf(redis: RedisAdapter): Subscriber {
-  let subscriber = subscribers.get(redis);
-  if (!subscriber) {
-    subscriber = new Subscriber(redis);
-    subscribers.set(redis, subscriber);
-  }
-  return subscriber;
-}
+export const subscriberOf = (redis: RedisAdapter): Subscriber =>
+  getOrCreate(subscribers, redis, () => new Subscriber(redis));

@@ -1,0 +1,10 @@
+/** `WeakMap.prototype.getOrInsertComputed`, which Node 20 lacks. Nothing is stored if `create` throws. */
+export function getOrCreate<Key extends object, Value extends object>(
+  map: WeakMap<Key, Value>,
+  key: Key,
+  create: () => Value,
+): Value {
+  let value = map.get(key);
+  if (!value) map.set(key, (value = create()));
+  return value;
+}
