@@ -57,16 +57,9 @@ export type KeepOptions = Pick<AcquireOptions, 'maxHoldMs'>;
 /** The options as a call accepts them: `ttlMs` may be a string of digits. */
 export type OptionsInput<Options = AcquireOptions> = Omit<Options, 'ttlMs'> & { ttlMs?: number | string };
 
-export interface CheckedOptions {
-  ttlMs: number;
-  waitMs: number;
+export interface CheckedOptions extends Required<Omit<AcquireOptions, 'reentrant' | 'signal'>> {
   signal: AbortSignal | null;
-  fair: boolean;
-  renew: boolean;
-  fence: boolean;
-  maxHoldMs: number;
   reentrant: boolean | object;
-  trackContext: boolean;
 }
 
 const KNOWN = [
@@ -150,9 +143,9 @@ const A_TTL = `an integer number of milliseconds, at least ${SHORTEST_TTL_MS}`;
 export function checkTtl(value: unknown): number {
   const ttlMs = coerceInteger(value);
   if (ttlMs === undefined) {
-    return fail(TypeError, `ttlMs is missing: give ${A_TTL}, to createLocks or to this call`);
+    return wrongType(`ttlMs is missing: give ${A_TTL}, to createLocks or to this call`);
   }
-  if (typeof ttlMs !== 'number') return fail(TypeError, `ttlMs must be ${A_TTL}, got ${show(ttlMs)}`);
+  if (typeof ttlMs !== 'number') return wrongType(`ttlMs must be ${A_TTL}, got ${show(ttlMs)}`);
   if (Number.isInteger(ttlMs) && ttlMs >= SHORTEST_TTL_MS && ttlMs <= LONGEST_TTL_MS) return ttlMs;
   const seconds =
     ttlMs > 0 && ttlMs < SHORTEST_TTL_MS ? ` (was it meant in seconds? write ${ttlMs * 1000})` : '';
@@ -170,15 +163,13 @@ export function checkMs(name: string, value: unknown, from = 0, to = Number.MAX_
 }
 
 export function checkFlag(name: string, flag: unknown): boolean {
-  return typeof flag === 'boolean'
-    ? flag
-    : fail(TypeError, `${name} must be true or false, got ${show(flag)}`);
+  return typeof flag === 'boolean' ? flag : wrongType(`${name} must be true or false, got ${show(flag)}`);
 }
 
 function checkReentrant(value: unknown): CheckedOptions['reentrant'] {
   if (typeof value === 'boolean') return value;
   if (typeof value === 'object' && value !== null && 'throwIfLost' in value) return value;
-  return fail(TypeError, `reentrant must be true or false, or a lease, got ${show(value)}`);
+  return wrongType(`reentrant must be true or false, or a lease, got ${show(value)}`);
 }
 
 function checkSignal(signal: unknown): AbortSignal | null {
@@ -186,19 +177,16 @@ function checkSignal(signal: unknown): AbortSignal | null {
   // Duck typing, because some frameworks pass a polyfill or a signal from another realm.
   const isSignal =
     typeof signal === 'object' && signal !== null && 'aborted' in signal && 'addEventListener' in signal;
-  return isSignal
-    ? (signal as AbortSignal)
-    : fail(TypeError, `signal must be an AbortSignal, got ${show(signal)}`);
+  return isSignal ? (signal as AbortSignal) : wrongType(`signal must be an AbortSignal, got ${show(signal)}`);
 }
 
 function checkNames(given: unknown, known: readonly string[], example: string): AcquireOptions {
   if (given === undefined) return {};
   if (typeof given !== 'object' || given === null) {
-    return fail(TypeError, `options must be an object such as ${example}, got ${show(given)}`);
+    return wrongType(`options must be an object such as ${example}, got ${show(given)}`);
   }
   for (const name of Object.keys(given)) {
-    if (!known.includes(name))
-      fail(TypeError, `unknown option ${show(name)}; known ones are ${known.join(', ')}`);
+    if (!known.includes(name)) wrongType(`unknown option ${show(name)}; known ones are ${known.join(', ')}`);
   }
   return given;
 }
@@ -243,5 +231,5 @@ export function checkOptions(
 }
 
 export function checkWork(fn: unknown): void {
-  if (typeof fn !== 'function') fail(TypeError, `the work must be a function, got ${show(fn)}`);
+  if (typeof fn !== 'function') wrongType(`the work must be a function, got ${show(fn)}`);
 }
