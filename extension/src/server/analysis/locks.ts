@@ -21,32 +21,31 @@ import type { Targets } from './types.js';
 
 const VERDICT_ORDER = { wrong: 0, warning: 1, undecided: 2, suppressed: 3, pass: 4 };
 
-interface Joined {
-  readonly lock: Lock;
-  readonly context: Context;
-}
-
 /** One key is one lock, even if its files are in folders with different settings. */
-async function joinLocks(projects: Projects, { targets }: Targets): Promise<Joined[]> {
+async function joinLocks(
+  projects: Projects,
+  { targets }: Targets,
+): Promise<{ locks: Lock[]; context: Context } | null> {
   const summaries: FileSummary[] = [];
   for (const { scope, path } of targets) {
     const { project, options } = projects.open(scope);
     summaries.push(await project.summarize(path, options));
   }
-  if (!targets[0]) return [];
+  if (!targets[0]) return null;
   const context = projects.open(targets[0].scope);
-  return (await context.project.locks(summaries, context.options)).map((lock) => ({ lock, context }));
+  return { locks: await context.project.locks(summaries, context.options), context };
 }
 
 export async function listLocks(projects: Projects, targets: Targets): Promise<LockEntry[]> {
   const joined = await joinLocks(projects, targets);
-  const locks = joined.map(({ lock }) => lock);
+  if (!joined) return [];
+  const { locks, context } = joined;
   const findings = new Map(locks.flatMap((lock) => lock.findings.map((finding) => [idOf(finding), finding])));
   const shared = groupDefects([...findings.values()], locks).filter(
     (defect) => defect.callers.length > 0 && defect.locks.length > 1,
   );
-  return joined
-    .map((each) => describeLock(each, shared))
+  return locks
+    .map((lock) => describeLock(context, lock, shared))
     .sort((a, b) => VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] || a.label.localeCompare(b.label));
 }
 
@@ -56,7 +55,7 @@ const isPartOf = (defect: Defect | undefined, finding: Finding): boolean =>
   !!defect?.findings.some((each) => idOf(each) === idOf(finding));
 
 /** @param shared the defects of helpers that several locks go through */
-function describeLock({ lock, context: { sources, texts } }: Joined, shared: readonly Defect[]): LockEntry {
+function describeLock({ sources, texts }: Context, lock: Lock, shared: readonly Defect[]): LockEntry {
   const { id, confidence, lifetime, ttlMs, findings } = lock;
   const toProblem = (finding: Finding): Problem => ({
     ...sources.locate(finding),
@@ -127,9 +126,9 @@ export async function annotateLock(
   projects: Projects,
   params: AnnotateParams & Targets,
 ): Promise<TextDocumentEdit[]> {
-  const joined = (await joinLocks(projects, params)).find(({ lock }) => lock.id === params.lockId);
-  if (!joined) return [];
-  const { uses } = joined.lock;
+  const joined = await joinLocks(projects, params);
+  const uses = joined?.locks.find(({ id }) => id === params.lockId)?.uses;
+  if (!joined || !uses) return [];
   const { sources } = joined.context;
   const acquires = uses.filter(({ role }) => role === 'acquire');
   const sites = acquires.length > 0 ? acquires : uses;
