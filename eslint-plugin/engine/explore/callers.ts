@@ -2,7 +2,7 @@
 import { declaredBy } from '../interpreter/definitions.js';
 import type { SourceFile } from '../interpreter/files.js';
 import { start } from '../interpreter/promises.js';
-import { runStatement } from '../interpreter/statements.js';
+import { executeStatement } from '../interpreter/statements.js';
 import { UNDEFINED } from '../interpreter/values.js';
 import type { Flow } from '../interpreter/flow.js';
 import type { Scope } from '../interpreter/scope.js';
@@ -102,7 +102,7 @@ const entryAt = (statement: Statement): Entry =>
 
 function* runTopLevel(statement: Statement, scope: Scope): Flow {
   const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-  if (statement.type.endsWith('Statement')) yield* runStatement(statement, scope);
+  if (statement.type.endsWith('Statement')) yield* executeStatement(statement, scope);
   else if (declaration?.type === 'VariableDeclaration')
     for (const name of declaredBy(declaration)) scope.activation.module.read(name);
   return UNDEFINED;

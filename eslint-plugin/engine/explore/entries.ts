@@ -10,7 +10,7 @@ import { propertyOf, SERVICE } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
 import { serviceOf } from '../interpreter/services.js';
-import { runStatement } from '../interpreter/statements.js';
+import { executeStatement } from '../interpreter/statements.js';
 import { UNDEFINED, type Class, type Instance, type Value } from '../interpreter/values.js';
 import {
   ancestorsOf,
@@ -246,7 +246,7 @@ export const topLevelEntry = (program: Program): Entry =>
       if (statement.type === 'VariableDeclaration')
         for (const name of declaredBy(statement)) inside.read(name);
       else if (statement.type.endsWith('Statement'))
-        finish(inside.run, runStatement(statement, inside.scope));
+        finish(inside.run, executeStatement(statement, inside.scope));
     }
     return UNDEFINED;
   });

@@ -2,7 +2,6 @@
 import { declaredBy } from '../interpreter/definitions.js';
 import { evaluate } from '../interpreter/expressions.js';
 import { containsAwait, identifiersIn } from '../interpreter/facts.js';
-import type { Flow } from '../interpreter/flow.js';
 import { SERVICE } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
@@ -33,9 +32,11 @@ export function blockEntries(acquireCalls: readonly Node[], releaseCalls: readon
     const body = block?.body.slice(block.body.indexOf(start)) ?? [start];
     const fn = functionAround(start) ?? null;
     const name = (fn && functionName(fn)) ?? `line ${start.loc.start.line}`;
-    return createEntry(name, block ?? start, (inside) =>
-      finish(inside.run, runAll([...declarationsFor(body, start), ...body], scopeAround(start, inside))),
-    );
+    return createEntry(name, block ?? start, (inside) => {
+      const statements = [...declarationsFor(body, start), ...body];
+      const end = finish(inside.run, runBlock(statements, scopeAround(start, inside)));
+      return end?.kind === 'return' ? end.value : UNDEFINED;
+    });
   });
 }
 
@@ -45,7 +46,7 @@ export function enclosingLockMethods(calls: readonly Node[]): Entry[] {
   return [...methods].map((fn) =>
     innerFunctionEntry(functionName(fn) ?? '', fn, (inside) => {
       const scope = scopeAround(fn, inside);
-      inside.run.whileLoading(() => finish(inside.run, runAll(declarationsFor([fn], fn), scope)));
+      inside.run.whileLoading(() => finish(inside.run, runBlock(declarationsFor([fn], fn), scope)));
       return functionValue(fn, scope);
     }),
   );
@@ -57,7 +58,7 @@ export function singletonAt(node: Node, module: Module): Value {
   const id = `${SERVICE}${tag}${node.range[0]}`;
   const create = (): Value => {
     const scope = scopeAround(node, module);
-    finish(run, runAll(declarationsFor([node], node), scope));
+    finish(run, runBlock(declarationsFor([node], node), scope));
     return finish(run, evaluate(node, scope));
   };
   const value = run.services.get(id) ?? run.whileLoading(create);
@@ -86,11 +87,6 @@ function startFor(call: Node, releaseCalls: readonly Node[]): Statement | null {
       !isSyncDeclaration(statement) &&
       words.some((word) => identifiersIn(statement).has(word)));
   return block?.body.find(isStart) ?? null;
-}
-
-function* runAll(statements: readonly Statement[], scope: Scope): Flow {
-  const end = yield* runBlock(statements, scope);
-  return end?.kind === 'return' ? end.value : UNDEFINED;
 }
 
 const isSyncDeclaration = (statement: Statement): statement is TSESTree.VariableDeclaration =>

@@ -121,7 +121,7 @@ export function instantiate(
   const target = plainObject(service ?? `new:${caller.idAt(site)}`, [], owner.prototype);
   // Frameworks, decorators and other requests may add properties.
   target.open = service !== undefined || caller.run.loading || layoutOf(owner.node).isDecorated;
-  caller.run.whileStarting(caller.run.loading, () => {
+  caller.run.withFlag('starting', caller.run.loading, () => {
     initialise(owner, args, { target, site, caller, fromOutside: service !== undefined });
   });
   if (caller.run.loading) widenFields(target, owner.scope.activation.module);
@@ -171,7 +171,7 @@ function* setField(
   fields: Map<string, Value>,
   member: TSESTree.PropertyDefinition,
   scope: Scope,
-): Flow {
+): Flow<void> {
   const name = yield* nameOfMember(member, scope);
   const first = member.value ? yield* evaluate(member.value, scope) : UNDEFINED;
   const isWritten = writtenIn(scope.activation.module.program).has(`.${name.replace(/^#/, '')}`);
@@ -179,7 +179,5 @@ function* setField(
   const isFilled = member.static
     ? !member.value || (isWritten && isNullish(first) === true)
     : !member.value && !isWritten;
-  const value = isFilled ? unknown(`${target.id}.${name}`, 'field', { name, from: [target] }) : first;
-  fields.set(name, value);
-  return value;
+  fields.set(name, isFilled ? unknown(`${target.id}.${name}`, 'field', { name, from: [target] }) : first);
 }

@@ -139,15 +139,10 @@ export function routeHandlerOf(call: Activation): Activation | undefined {
 /** When two requests overlap, a Node-style callback comes after the work, so that its request can be parked meanwhile. */
 function callBack(fn: Function, { scope, site }: ExternalCall): Value {
   const { run, activation } = scope;
-  const call = (): Value =>
-    run.whileStarting(false, () => callFunction(fn, UNDEFINED, [], site, activation, { fromOutside: true }));
-  if (
-    !run.secondRequest ||
-    run.loading ||
-    site.parent?.type !== 'ExpressionStatement' ||
-    !isNodeStyle(fn.node)
-  )
-    return call();
+  const enter = (): Value => callFunction(fn, UNDEFINED, [], site, activation, { fromOutside: true });
+  const call = (): Value => run.withFlag('starting', false, enter);
+  const isStatement = site.parent?.type === 'ExpressionStatement';
+  if (!run.secondRequest || run.loading || !isStatement || !isNodeStyle(fn.node)) return call();
   run.scheduler.afterWork(() => void call());
   return UNDEFINED;
 }

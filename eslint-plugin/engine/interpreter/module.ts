@@ -14,7 +14,7 @@ import { finish } from './promises.js';
 import type { Run } from './run.js';
 import { Activation, Scope } from './scope.js';
 import { addAssignedProperties, widenFields } from './services.js';
-import { functionValue, runStatement } from './statements.js';
+import { executeStatement, functionValue } from './statements.js';
 import { bindingsOf, type Declaration } from './top-level.js';
 import { constant, hasFresh, isNullish, plainObject, UNDEFINED, unknown, type Value } from './values.js';
 
@@ -180,7 +180,7 @@ export class Module {
       if (this.evaluated.has(statement)) continue;
       this.evaluated.set(statement, UNDEFINED);
       if (this.tag === '' || !exportLazily(this, statement))
-        finish(this.run, runStatement(statement, this.scope));
+        finish(this.run, executeStatement(statement, this.scope));
     }
   }
 

@@ -129,7 +129,7 @@ export function start(run: Run, flow: Flow, id: string, activation?: Activation)
 }
 
 /** Runs a flow to completion, advancing the scheduler whenever it waits. */
-export function finish(run: Run, flow: Flow): Value {
+export function finish<Result>(run: Run, flow: Flow<Result>): Result {
   try {
     let step = flow.next(UNDEFINED);
     while (!step.done) {

@@ -270,22 +270,17 @@ export class Run extends PathCondition {
   }
 
   whileLoading<T>(action: () => T): T {
-    const before = this.loading;
-    this.loading = true;
-    try {
-      return action();
-    } finally {
-      this.loading = before;
-    }
+    return this.withFlag('loading', true, action);
   }
 
-  whileStarting<T>(starting: boolean, action: () => T): T {
-    const before = this.starting;
-    this.starting = starting;
+  /** Sets a flag for the duration of an action. */
+  withFlag<T>(flag: 'loading' | 'starting', value: boolean, action: () => T): T {
+    const before = this[flag];
+    this[flag] = value;
     try {
       return action();
     } finally {
-      this.starting = before;
+      this[flag] = before;
     }
   }
 

@@ -44,12 +44,6 @@ export function executeStatement(node: Node, scope: Scope, labels = NO_LABELS): 
   return runner?.(node, scope, labels) ?? finished(null);
 }
 
-/** Runs a statement and discards its completion. */
-export function* runStatement(node: Node, scope: Scope): Flow {
-  yield* executeStatement(node, scope);
-  return UNDEFINED;
-}
-
 function* runBody(body: readonly Node[], scope: Scope): Flow<Completion> {
   for (const statement of body) {
     const end = yield* executeStatement(statement, scope);
@@ -161,13 +155,9 @@ const RUNNERS: Runners = {
     return end?.kind === 'break' && end.label === name ? null : end;
   },
 
-  *BreakStatement({ label }) {
-    return { kind: 'break', label: label?.name ?? null };
-  },
+  BreakStatement: ({ label }) => finished({ kind: 'break', label: label?.name ?? null }),
 
-  *ContinueStatement({ label }) {
-    return { kind: 'continue', label: label?.name ?? null };
-  },
+  ContinueStatement: ({ label }) => finished({ kind: 'continue', label: label?.name ?? null }),
 
   WhileStatement: loop,
   DoWhileStatement: loop,

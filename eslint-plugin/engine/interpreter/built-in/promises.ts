@@ -12,52 +12,34 @@ import {
   type Value,
 } from '../values.js';
 import { makeError } from './errors.js';
-import type { CallSite, Method, Methods } from './index.js';
+import type { CallSite, Methods } from './index.js';
+
+type Handler = ((outcome: Value) => Value) | undefined;
 
 /** Implements `then`. An outcome without a handler is passed on. */
-function chain(
-  value: Value,
-  then: Value | undefined,
-  otherwise: Value | undefined,
-  { site, scope }: CallSite,
-): Promised {
+function chain(value: Value, { site, scope }: CallSite, then: Handler, otherwise?: Handler): Promised {
   const { run } = scope;
   const next = pending(scope.activation.idAt(site));
   whenReady(run, value, (state, result) => {
     const handler = state === 'fulfilled' ? then : otherwise;
     rejectOnThrow(run, next, () => {
-      if (!handler || handler.kind === 'constant')
-        (state === 'fulfilled' ? resolve : reject)(run, next, result);
-      else resolve(run, next, callValue(handler, null, [result], site, scope));
+      if (handler) resolve(run, next, handler(result));
+      else (state === 'fulfilled' ? resolve : reject)(run, next, result);
     });
   });
   return next;
 }
 
-const after: Method = (self, [fn = UNDEFINED], callSite) => {
-  const { site, scope } = callSite;
-  const call = (then: (value: Value) => Value): Value =>
-    nativeFunction('finally', ([value = UNDEFINED]) => {
-      const done = callValue(fn, null, [], site, scope);
-      return chain(
-        done,
-        nativeFunction('pass on', () => then(value)),
-        undefined,
-        callSite,
-      );
-    });
-  return chain(
-    self,
-    call((value) => value),
-    call((value) => rejected('finally', value)),
-    callSite,
-  );
-};
+const handlerOf = (fn: Value | undefined, { site, scope }: CallSite): Handler =>
+  fn && fn.kind !== 'constant' ? (outcome) => callValue(fn, null, [outcome], site, scope) : undefined;
 
 export const PROMISE: Methods<Value> = {
-  then: (self, [then, otherwise], callSite) => chain(self, then, otherwise, callSite),
-  catch: (self, [otherwise], callSite) => chain(self, undefined, otherwise, callSite),
-  finally: after,
+  then: (self, [then, otherwise], at) => chain(self, at, handlerOf(then, at), handlerOf(otherwise, at)),
+  catch: (self, [otherwise], at) => chain(self, at, undefined, handlerOf(otherwise, at)),
+  finally: (self, [fn = UNDEFINED], at) => {
+    const cleanUp = (outcome: Value) => chain(callValue(fn, null, [], at.site, at.scope), at, () => outcome);
+    return chain(self, at, cleanUp, (reason) => cleanUp(rejected('finally', reason)));
+  },
 };
 
 /**
