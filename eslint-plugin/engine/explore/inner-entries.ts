@@ -116,10 +116,7 @@ const blocksAround = (node: Node): TSESTree.BlockStatement[] =>
 function scopeAround(start: Node, module: Module): Scope {
   const ancestors = ancestorsOf(start);
   const fn = ancestors.find(isFunction) ?? null;
-  const scope = new Scope(
-    module.scope,
-    new Activation(module.run, module, selfOf(ancestors, module), fn, null, null, false),
-  );
+  const scope = new Scope(module.scope, new Activation(module, selfOf(ancestors, module), fn));
   const declare = (name: string, value: Value = unknown(name, 'parameter', { name })): void => {
     if (!scope.names.has(name)) scope.declare(name, value);
   };

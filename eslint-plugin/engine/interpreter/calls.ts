@@ -60,7 +60,7 @@ export function callFunction(
   const receiver =
     bound?.self ?? (fromOutside && isUndefined(self) ? unknown('this', 'field', { name: 'this' }) : self);
   const own = node.type === 'ArrowFunctionExpression' ? fn.scope.activation.self : receiver;
-  const activation = new Activation(run, fn.scope.activation.module, own, node, caller, site, background);
+  const activation = new Activation(fn.scope.activation.module, own, node, { caller, site, background });
   activation.args = args;
   if (run.steering.process) run.entered.add(node);
   if (fromOutside)
@@ -224,11 +224,8 @@ export function construct(callee: Value, args: readonly Value[], site: Node, sco
   if (callee.kind === 'class') return instantiate(callee, args, site, scope.activation);
   if (callee.kind === 'native') return callee.call(args, site, UNDEFINED, scope);
   if (callee.kind === 'function') {
-    const created = plainObject(
-      `new:${scope.activation.idAt(site)}`,
-      [],
-      propertyOf(callee, 'prototype', scope),
-    );
+    const id = `new:${scope.activation.idAt(site)}`;
+    const created = plainObject(id, [], propertyOf(callee, 'prototype', scope));
     const result = callFunction(callee, created, args, site, scope.activation);
     return result.kind === 'object' ? result : created;
   }

@@ -98,10 +98,7 @@ export function keyName(key: Node): string {
 }
 
 const scopeFor = ({ scope, node }: Class, self: Value, caller: Activation): Scope =>
-  new Scope(
-    scope,
-    new Activation(caller.run, scope.activation.module, self, null, caller, node, caller.background),
-  );
+  new Scope(scope, new Activation(scope.activation.module, self, null, { caller, site: node }));
 
 interface Construction {
   readonly target: Instance;

@@ -42,7 +42,7 @@ export class Module {
     this.tag = files.tagOf(path);
     run.modules.set(path, this);
     const self = unknown(`${this.tag}this`, 'global');
-    this.scope = new Scope(null, new Activation(run, this, self, null, null, null, false));
+    this.scope = new Scope(null, new Activation(this, self, null));
     this.bindings = bindingsOf(program);
     if (this.bindings.get('module')?.declaration !== null) return;
     const exports = plainObject(`${this.tag}exports`);

@@ -5,6 +5,12 @@ import type { Run, TraceEvent } from './run.js';
 import { MARK_OF_B, withoutMark } from './second-request.js';
 import { UNDEFINED, type Request, type Value } from './values.js';
 
+interface CallOrigin {
+  readonly caller: Activation;
+  readonly site: Node;
+  readonly background?: boolean;
+}
+
 /** One call of a function, or the body of a module. */
 export class Activation {
   /** The call sites that led here. It is stable across runs of the same path. */
@@ -41,22 +47,16 @@ export class Activation {
   /** True inside a timer or an event handler. */
   readonly background: boolean;
 
-  constructor(
-    run: Run,
-    module: Module,
-    self: Value,
-    fn: FunctionNode | null,
-    caller: Activation | null,
-    site: Node | null,
-    background: boolean,
-  ) {
+  constructor(module: Module, self: Value, fn: FunctionNode | null, from?: CallOrigin) {
+    const { caller = null, site = null } = from ?? {};
+    const { run } = caller ?? module;
     this.run = run;
     this.module = module;
     this.self = self;
     this.fn = fn;
     this.caller = caller;
     this.site = site;
-    this.background = background;
+    this.background = from?.background ?? caller?.background ?? false;
     this.request = run.loading || !caller ? 'A' : run.secondRequest?.isStarting ? 'B' : caller.request;
     const startsB = this.request === 'B' && caller?.request === 'A';
     this.callPath =

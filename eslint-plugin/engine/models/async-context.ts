@@ -10,11 +10,11 @@ const contexts = new WeakMap<Activation, { readonly storage: string; readonly st
 /** Returns undefined for other calls, and for a store that code outside this run has set. */
 export function callAsyncStorage({ self, name, args, site, scope }: ExternalCall): Value | undefined {
   if (self?.kind !== 'unknown' || self.path.at(-2) !== 'AsyncLocalStorage') return undefined;
-  const { run, activation } = scope;
+  const { activation } = scope;
   if (name === 'getStore') return findStore(self.id, activation);
   const [store, callback, ...rest] = args;
   if (name !== 'run' || !store || callback?.kind !== 'function') return undefined;
-  const frame = new Activation(run, activation.module, self, null, activation, site, activation.background);
+  const frame = new Activation(activation.module, self, null, { caller: activation, site });
   contexts.set(frame, { storage: self.id, store });
   return (frame.result = callValue(callback, null, rest, site, new Scope(scope, frame)));
 }
