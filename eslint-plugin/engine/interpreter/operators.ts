@@ -196,7 +196,7 @@ export function joinItems(
   return concat(texts.flatMap((text, index) => (index > 0 ? [by, text] : [text])));
 }
 
-const isString = (value: Value): boolean =>
+export const isString = (value: Value): boolean =>
   value.kind === 'template' ||
   (value.kind === 'constant' && typeof value.value === 'string') ||
   (value.kind === 'fresh' && value.source === 'unique');

@@ -6,7 +6,7 @@
  *     JSON.stringify(id) and  id                     differ if the id is a string
  *     `${host}:${nonce}` and  `${host}:${given}`     may be equal
  */
-import { withoutConversions } from './operators.js';
+import { isString, withoutConversions } from './operators.js';
 import { fingerprint, hasFresh, isApproximate, type Value } from './values.js';
 
 /** One character, or one symbolic part. */
@@ -21,10 +21,7 @@ type Identify = (part: Value) => string;
 
 const spell = (text: string): Piece[] => Array.from(text, (id) => ({ id, isOpen: false }));
 
-const isText = (value: Value): boolean =>
-  value.kind === 'template' ||
-  (value.kind === 'fresh' && (value.source === 'unique' || value.isText === true)) ||
-  (value.kind === 'constant' && typeof value.value === 'string');
+const isText = (value: Value): boolean => isString(value) || (value.kind === 'fresh' && !!value.isText);
 
 function piecesOf(given: Value, identify: Identify): Piece[] {
   const value = withoutConversions(given);

@@ -2,6 +2,7 @@
 import { asString } from '../operators.js';
 import { concat, constant, type Value } from '../values.js';
 import type { CallSite } from './index.js';
+import { fillText } from './substrings.js';
 
 /** `%s`, `%08d`, `%(name)s` */
 const BEHIND_PERCENT = /%(?:\(\w+\))?[-+# 0]*\d*(?:\.\d+)?[a-zA-Z]/;
@@ -13,14 +14,8 @@ const formatBy =
   ([format = constant(''), ...values]: readonly Value[], { scope }: CallSite): Value => {
     const given = values.map((value) => asString(value, scope));
     const last = given.at(-1) ?? constant('');
-    const whole = asString(format, scope);
-    const parts = (whole.kind === 'template' ? whole.parts : [whole]).flatMap((part) => {
-      if (part.kind !== 'constant') return [part];
-      const [first = '', ...others] = String(part.value).split(placeholder);
-      // One value may fill several places: `'%(shop)s:%(id)s' % order`.
-      const filled = others.flatMap((after) => [given.shift() ?? last, constant(after)]);
-      return [constant(first), ...filled];
-    });
+    // One value may fill several places: `'%(shop)s:%(id)s' % order`.
+    const parts = fillText(asString(format, scope), placeholder, () => given.shift() ?? last);
     // Unused values are appended, so results of an unknown format still differ when their values do.
     return concat([...parts, ...given.flatMap((value) => [constant(':'), value])]);
   };

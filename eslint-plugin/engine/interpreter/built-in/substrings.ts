@@ -23,16 +23,27 @@ const WITHIN_PARTS = /^[\w.-]*$/;
 export function splitAtSeparator(whole: Value, [separator, limit]: readonly Value[]): Value | null {
   const text = separator?.kind === 'constant' && !limit ? separator.value : null;
   if (whole.kind !== 'template' || typeof text !== 'string' || WITHIN_PARTS.test(text)) return null;
+  const items = splitText(whole.parts, text).map((parts) => unwrapTemplate(concat(parts)));
+  return items.length > 1 ? listOf(`${whole.id}.split(${text})`, items) : null;
+}
+
+/** Cuts the parts of a text into pieces, wherever a constant part has the separator. */
+export function splitText(parts: readonly Value[], separator: string | RegExp): Value[][] {
   const pieces: Value[][] = [[]];
-  for (const part of whole.parts) {
+  for (const part of parts) {
     const [head = part, ...rest] =
-      part.kind === 'constant' ? String(part.value).split(text).map(constant) : [];
+      part.kind === 'constant' ? String(part.value).split(separator).map(constant) : [];
     pieces.at(-1)?.push(head);
     pieces.push(...rest.map((start) => [start]));
   }
-  const items = pieces.map((parts) => unwrapTemplate(concat(parts)));
-  return items.length > 1 ? listOf(`${whole.id}.split(${text})`, items) : null;
+  return pieces;
 }
+
+/** The parts of a text, with a value in the place of each placeholder. */
+export const fillText = (text: Value, placeholder: string | RegExp, next: () => Value): Value[] =>
+  splitText(text.kind === 'template' ? text.parts : [text], placeholder).flatMap((piece, index) =>
+    index > 0 ? [next(), ...piece] : piece,
+  );
 
 /** Unicode's private use area, which the literal text of a program hardly has. */
 const FIRST_PLACEHOLDER = 0xe000;

@@ -1,4 +1,5 @@
 /** Models `fetch` calls to the Upstash REST API (https://upstash.com/docs/redis/features/restapi). */
+import { splitText } from '../../interpreter/built-in/substrings.js';
 import { fulfilled } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import {
@@ -6,6 +7,7 @@ import {
   constant,
   leavesOf,
   listOf,
+  nativeFunction,
   plainObject,
   TRUE,
   unknown,
@@ -39,17 +41,11 @@ const leadsToRedis = (url: Value): boolean =>
   leavesOf(url).some((leaf) => leaf.kind === 'unknown' && /redis|upstash|kv_rest/i.test(leaf.id));
 
 /** `/set/key/value?NX=true&EX=60` */
-function wordsOf(parts: readonly Value[]): Value[] {
-  const words: Value[][] = [[]];
-  for (const part of parts) {
-    const [first, ...others] = part.kind === 'constant' ? String(part.value).split(/[/?&=]/) : [part];
-    for (const [index, piece] of [first, ...others].entries()) {
-      if (index > 0) words.push([]);
-      if (piece) words.at(-1)?.push(typeof piece === 'string' ? constant(piece) : decoded(piece));
-    }
-  }
-  return words.filter((word) => word.length > 0 && word[0]?.id !== '"true"').map(concat);
-}
+const wordsOf = (parts: readonly Value[]): Value[] =>
+  splitText(parts, /[/?&=]/)
+    .map((word) => word.filter(({ id }) => id !== '""').map(decoded))
+    .filter(([first]) => first && first.id !== '"true"')
+    .map(concat);
 
 /** `encodeURIComponent(key)` means `key`. */
 const decoded = (value: Value): Value =>
@@ -64,11 +60,10 @@ export function responseWith(reply: Value | Value[], { scope, site }: ExternalCa
   const id = scope.activation.idAt(site);
   const wrap = (result: Value, index = 0): Value => plainObject(`body ${index}:${id}`, [['result', result]]);
   const body = Array.isArray(reply) ? listOf(`body:${id}`, reply.map(wrap)) : wrap(reply);
-  const json: Value = { kind: 'native', id: `json:${id}`, call: () => fulfilled(`json:${id}`, body) };
   const response = plainObject(`response:${id}`, [
     ['ok', TRUE],
     ['status', constant(200)],
-    ['json', json],
+    ['json', nativeFunction(`json:${id}`, () => fulfilled(`json:${id}`, body))],
   ]);
   return fulfilled(id, response);
 }

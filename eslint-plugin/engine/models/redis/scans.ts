@@ -1,4 +1,5 @@
 /** Models what KEYS and SCAN list, and the stream that ioredis's `scanStream` returns. */
+import { fillText } from '../../interpreter/built-in/substrings.js';
 import { callValue } from '../../interpreter/calls.js';
 import { ASYNC_ITERATOR, ITERATOR } from '../../interpreter/keys.js';
 import { fulfilled } from '../../interpreter/promises.js';
@@ -52,12 +53,6 @@ export const keysLike = (pattern: Value, { server, command }: CommandContext, ma
   if (mayListLock) command.globs = [...(command.globs ?? []), pattern];
   const taken = server.takenOverAt(command).find(({ key }) => mayListLock && matchesGlob(pattern, key));
   const any = unknown(`key#${number}`, 'parameter', { name: 'key' });
-  const filled = (part: Value): Value[] =>
-    part.kind === 'constant'
-      ? String(part.value)
-          .split('*')
-          .flatMap((piece, index) => (index > 0 ? [any, constant(piece)] : [constant(piece)]))
-      : [part];
-  const key = concat((pattern.kind === 'template' ? pattern.parts : [pattern]).flatMap(filled));
-  return { kind: 'list', id: `keys#${number}`, items: [taken?.key ?? key], open: true };
+  const key = concat(fillText(pattern, '*', () => any));
+  return listOf(`keys#${number}`, [taken?.key ?? key], true);
 };
