@@ -1,6 +1,7 @@
 /** Maps the values in a trace back to the argument expressions that produced them. */
 import { unwrapTemplate, type Value } from '../interpreter/values.js';
 import { commandSpec, TTL_OPTIONS } from '../knowledge/commands.js';
+import { wordOf } from '../models/redis/arguments.js';
 import type { Command } from '../models/redis/server.js';
 import { propertyName, unwrapExpression, type Node } from '../syntax.js';
 import { callStack, comparesToken } from './key-context.js';
@@ -21,9 +22,7 @@ export function argumentsOf(command: Command, call: Node = command.site): Comman
   const { name, args, effects } = command;
   const { key, keyState } = effects.find((effect) => effect.keyState) ?? effects[0] ?? {};
   const spec = commandSpec(name);
-  const option = args.findIndex(
-    (arg, index) => index > 1 && arg.kind === 'constant' && TTL_OPTIONS.has(String(arg.value).toUpperCase()),
-  );
+  const option = args.findIndex((arg, index) => index > 1 && TTL_OPTIONS.has(wordOf(arg)));
   const ttlAt = spec?.ttl?.at ?? (option < 0 ? -1 : option + 1);
   const find = (value: Value | undefined): Node | null => (value ? argumentNode(command, value, call) : null);
   return {

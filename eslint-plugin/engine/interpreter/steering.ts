@@ -21,7 +21,7 @@ import { identifiersIn } from './facts.js';
 import { readVariable } from './patterns.js';
 import type { Run } from './run.js';
 import type { Scope } from './scope.js';
-import { hasFresh, isNullish, leavesOf, unknown, type Value } from './values.js';
+import { hasFresh, isClock, isNullish, leavesOf, unknown, type Value } from './values.js';
 
 /** The part of a plan that selects the path. */
 export interface Steering {
@@ -94,9 +94,7 @@ function testsForDelay(test: Value, { activation: { fn, request } }: Scope): boo
   const [, elapsed] = test.kind === 'unknown' && test.name === '<' ? test.from : [];
   if (elapsed?.kind !== 'unknown' || elapsed.name !== '-' || fn?.parent.type !== 'CallExpression')
     return false;
-  return elapsed.from.every(
-    (time) => time.kind === 'fresh' && time.source === 'clock' && time.by === request,
-  );
+  return elapsed.from.every((time) => isClock(time) && time.by === request);
 }
 
 const isSkipping = ({ steering: { skipsOptional, goal }, reachedCalls }: Run): boolean =>
@@ -199,19 +197,13 @@ export function hasTokenFallback(value: Value, other: Node, scope: Scope): boole
   return other.type === 'Literal' && typeof other.value === 'string' && other.value !== '';
 }
 
-/** `value === undefined` */
-const testsForNullish = (value: Value): boolean =>
-  value.kind === 'unknown' &&
-  value.predicate?.kind === 'same' &&
-  [value.predicate.left, value.predicate.right].some((side) => isNullish(side));
-
-/** `name === 'legacy'` holds for few of the arguments that callers pass. */
-const testsForSpecialCase = (value: Value): boolean =>
-  value.kind === 'unknown' &&
-  value.predicate?.kind === 'same' &&
-  isArgument(value.predicate.left) &&
-  value.predicate.right.kind === 'constant' &&
-  typeof value.predicate.right.value === 'string';
+/** `value === undefined` and `name === 'legacy'` hold for few of the arguments that callers pass. */
+function testsForSpecialCase(test: Value): boolean {
+  if (test.kind !== 'unknown' || test.predicate?.kind !== 'same') return false;
+  const { left, right } = test.predicate;
+  const isWord = right.kind === 'constant' && typeof right.value === 'string';
+  return [left, right].some(isNullish) || (isArgument(left) && isWord);
+}
 
 /** `null`, `undefined as never`, `{ reader: undefined }` */
 function isNullishLiteral(node: Node): boolean {
@@ -243,7 +235,7 @@ export function defaultArm(
   if (isNullishLiteral(consequent) && !isNullishLiteral(alternate)) return false;
   return (
     externals.prefersBranch(consequent, scope) ||
-    !(testsForNullish(test) || testsForSpecialCase(test) || externals.prefersBranch(alternate, scope))
+    !(testsForSpecialCase(test) || externals.prefersBranch(alternate, scope))
   );
 }
 

@@ -95,6 +95,10 @@ export const plainObject = (
   proto: Value | null = null,
 ): Instance => ({ kind: 'object', id, properties: new Map(properties), proto, open: false });
 
+/** An own property of a known object, read without calling a getter. */
+export const propertyIn = (value: Value | undefined, name: string): Value | undefined =>
+  value?.kind === 'object' ? value.properties.get(name) : undefined;
+
 export const nativeFunction = (id: string, call: Native['call']): Native => ({ kind: 'native', id, call });
 
 export const MAX_LIST_LENGTH = 1_000;
@@ -195,7 +199,7 @@ export const restsOn = (value: Value, guess: Guess): boolean =>
 export const isParameter = (value: Value | undefined): boolean =>
   value?.kind === 'unknown' && value.origin === 'parameter';
 
-function partsOf(value: Value): Iterable<Value> | null {
+export function partsOf(value: Value): Iterable<Value> | null {
   switch (value.kind) {
     case 'template':
       return value.parts;
@@ -320,4 +324,5 @@ export const computedBy = (call: string, name: string, from: readonly Value[]): 
   unknown(boundedId(call), 'computed', { name, from });
 
 /** True for a reading of the clock. */
-export const isClock = (value: Value): boolean => value.kind === 'fresh' && value.source === 'clock';
+export const isClock = (value: Value): value is Fresh & { source: 'clock' } =>
+  value.kind === 'fresh' && value.source === 'clock';

@@ -1,5 +1,5 @@
 /** Redis error replies, raised by scripts and by the server model. */
-import { raise, type Thrown } from '../interpreter/flow.js';
+import { raise } from '../interpreter/flow.js';
 import { constant, plainObject, type Value } from '../interpreter/values.js';
 
 /** Throws the error that clients raise for an error reply. */
@@ -10,6 +10,3 @@ export const raiseReplyError = (message: Value): never =>
       ['message', message],
     ]),
   );
-
-export const messageOf = ({ value }: Thrown): Value =>
-  (value.kind === 'object' ? value.properties.get('message') : null) ?? value;

@@ -3,7 +3,7 @@ import { entryOf, hasEffect, type KeyContext } from '../../explore/key-context.j
 import { blameSite } from '../../explore/sites.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
 import { hasIdentifierLike } from '../../interpreter/facts.js';
-import { leavesOf, type Value } from '../../interpreter/values.js';
+import { isClock, leavesOf, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { Command } from '../../models/redis/server.js';
@@ -46,7 +46,7 @@ const sweepsHash = (code: Node): boolean =>
 
 /** `Date.now()`, or the `now()` of a utility library. */
 const isTime = (value: Value): boolean =>
-  value.kind === 'fresh' ? value.source === 'clock' : value.kind === 'unknown' && value.name === 'now';
+  isClock(value) || (value.kind === 'unknown' && value.name === 'now');
 
 const MAX_FLIPS = 4;
 

@@ -5,7 +5,7 @@
  * 50. Any other unknown is taken to be a round number, so `ttlMs / 1000` is whole.
  */
 import type { Run } from '../../interpreter/run.js';
-import { derivesFrom, unwrapTemplate, type Unknown, type Value } from '../../interpreter/values.js';
+import { derivesFrom, isClock, unwrapTemplate, type Unknown, type Value } from '../../interpreter/values.js';
 import { isCountName } from '../../knowledge/vocabulary.js';
 import { lastName, receiverName } from '../../syntax.js';
 
@@ -115,7 +115,6 @@ function kindOf(value: Value): Term['kind'] {
 
 /** `Date.now()`, `new Date().getTime()`, or the time that a key has left. */
 function isNow(value: Value): boolean {
-  if (value.kind === 'fresh') return value.source === 'clock';
   const [date] = value.kind === 'unknown' && /^(?:getTime|valueOf)$/.test(value.name) ? value.from : [];
-  return date?.kind === 'fresh' && date.source === 'clock';
+  return isClock(date ?? value);
 }

@@ -1,10 +1,9 @@
 /** Reports the order acquire, write, release, commit: the next holder cannot see the write yet. */
 import { localSite } from '../../explore/sites.js';
-import type { Value } from '../../interpreter/values.js';
+import { propertyIn, type Value } from '../../interpreter/values.js';
 import { isBookkeepingName } from '../../knowledge/orms.js';
 import { isWrite, methodOf, queriesOf, type Query } from '../../models/databases/queries.js';
 import { isSerializable, transactionOf, type Transaction } from '../../models/databases/transactions.js';
-import { propertyIn } from '../../models/databases/updates.js';
 import { isDiscarded } from '../section/promise-use.js';
 import {
   authorOf,

@@ -1,6 +1,6 @@
 /** Where the function that acquires and releases a lock has the stored value, by the values of one run. */
 import { callStack } from '../../explore/key-context.js';
-import { fresh, leavesOf, type Fresh, type Value } from '../../interpreter/values.js';
+import { fresh, leavesOf, propertyIn, type Fresh, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { callsBelow } from '../section/section.js';
@@ -30,8 +30,7 @@ function listHolders(key: HeldKey, wanted: Value): TokenHolder[] {
     const properties = value?.kind === 'object' || value?.kind === 'function' ? [...value.properties] : [];
     return properties.flatMap(([property, part]): TokenHolder | [] => {
       if (part.id === wanted.id) return { node, property };
-      const isLease =
-        acquire.library && part.kind === 'object' && part.properties.get('token')?.id === wanted.id;
+      const isLease = acquire.library && propertyIn(part, 'token')?.id === wanted.id;
       return isLease ? { node, property, isLease } : [];
     });
   };
@@ -105,6 +104,6 @@ export function isGivenToken(
   { fn, index, option }: { readonly fn: Node; readonly index: number; readonly option: string | null },
 ): boolean {
   const argument = callStack(command).find((call) => call.fn === fn)?.args[index];
-  const given = option === null ? argument : argument?.kind === 'object' && argument.properties.get(option);
-  return !!given && given.id === token.id;
+  const given = option === null ? argument : propertyIn(argument, option);
+  return given?.id === token.id;
 }

@@ -13,6 +13,7 @@ import {
   fingerprint,
   NULL,
   plainObject,
+  propertyIn,
   UNDEFINED,
   unknown,
   type Collection,
@@ -48,7 +49,7 @@ const newArray: Global = (args, callSite) => {
 };
 
 const arrayFrom: Global = ([of = UNDEFINED, map], callSite) => {
-  const length = of.kind === 'object' ? of.properties.get('length') : undefined;
+  const length = propertyIn(of, 'length');
   const listFrom = (): List => {
     if (length?.kind === 'constant') return sparseList(Number(length.value), callSite);
     return length

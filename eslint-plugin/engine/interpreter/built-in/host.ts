@@ -8,6 +8,7 @@ import {
   listOf,
   MAX_STRING_LENGTH,
   plainObject,
+  propertyIn,
   type Function,
   type Primitive,
   type Value,
@@ -74,7 +75,7 @@ function callBack(fn: Function, args: readonly unknown[], callSite: CallSite): u
 }
 
 const textOf = (value: Value, name: string): string => {
-  const text = value.kind === 'object' ? value.properties.get(name) : undefined;
+  const text = propertyIn(value, name);
   return text?.kind === 'constant' ? String(text.value) : '';
 };
 

@@ -1,6 +1,6 @@
 /** Reads a run's external calls as database queries. A chain such as `knex('seats').where(…).update(…)` is one query. */
 import type { Run, TraceEvent } from '../../interpreter/run.js';
-import { somePart, type Value } from '../../interpreter/values.js';
+import { partsOf, propertyIn, somePart, type Value } from '../../interpreter/values.js';
 import {
   isStoreName,
   nounOf,
@@ -11,7 +11,7 @@ import {
 import { once } from '../../memoize.js';
 import { calledName, receiverName, type Node } from '../../syntax.js';
 import type { Command } from '../redis/server.js';
-import { propertyIn, sqlIn } from './updates.js';
+import { sqlIn } from './updates.js';
 
 export interface Query {
   /** Undefined for a call that is not recognised. */
@@ -147,16 +147,7 @@ export const someInput = (
 ): boolean => somePart(value, test, (part) => (boundary(part) ? null : inputsOf(part)), MAX_DEPTH);
 
 function inputsOf(value: Value): Iterable<Value> | null {
-  switch (value.kind) {
-    case 'unknown':
-      return value.origin === 'field' ? null : value.from;
-    case 'template':
-      return value.parts;
-    case 'list':
-      return value.items;
-    case 'object':
-      return [...value.properties.values(), ...(value.spread ? [value.spread] : [])];
-    default:
-      return null;
-  }
+  if (value.kind === 'unknown') return value.origin === 'field' ? null : value.from;
+  if (value.kind === 'object' && value.spread) return [...value.properties.values(), value.spread];
+  return value.kind === 'promise' ? null : partsOf(value);
 }

@@ -1,9 +1,8 @@
 /** Relates two queries: whether they concern one record, and which of its fields they use and change. */
 import type { TraceEvent } from '../../interpreter/run.js';
-import { leavesOf, type Value } from '../../interpreter/values.js';
+import { leavesOf, propertyIn, type Value } from '../../interpreter/values.js';
 import { isIdentityNoun, isStateNoun, nounOf, operationOfMethod } from '../../knowledge/orms.js';
 import { methodOf, nameOfReceiver, someInput, type Query } from './queries.js';
-import { propertyIn } from './updates.js';
 
 /** Members and methods that lead from a result to its record. */
 const UNWRAPS = /^(?:\d*|item|rows|data|length|rowCount|get|orElse\w*|isPresent|isEmpty|toObject|toJSON)$/;

@@ -2,12 +2,11 @@
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Run } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { fingerprint, type Value } from '../../interpreter/values.js';
+import { fingerprint, propertyIn, type Value } from '../../interpreter/values.js';
 import { AMBIENT_DATABASE, TRANSACTION_DECORATOR } from '../../knowledge/orms.js';
 import { once } from '../../memoize.js';
 import { boundNames, lastName, type Node, type TSESTree } from '../../syntax.js';
 import { queriesOf, someInput, type Query } from './queries.js';
-import { propertyIn } from './updates.js';
 
 export interface Transaction {
   /** The indexes of its first event and of its commit. */

@@ -1,5 +1,5 @@
 /** Recognises database updates and their conditions, in ORMs and in SQL. */
-import type { Value } from '../../interpreter/values.js';
+import { propertyIn, type Value } from '../../interpreter/values.js';
 import type { Query } from './queries.js';
 
 export interface DatabaseCall {
@@ -8,9 +8,6 @@ export interface DatabaseCall {
   /** The receiver; in a chain, the result of the previous call. */
   readonly self: Value | null;
 }
-
-export const propertyIn = (value: Value | undefined, name: string): Value | undefined =>
-  value?.kind === 'object' ? value.properties.get(name) : undefined;
 
 /** `update({ where, data })` of Prisma, `update(values, { where })` of Sequelize, `update(condition, values)` of TypeORM. */
 const conditionOfUpdate = ({ args: [first, second], self }: DatabaseCall): Value | undefined =>

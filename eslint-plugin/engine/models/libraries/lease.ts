@@ -12,6 +12,7 @@ import {
   nativeFunction,
   NULL,
   plainObject,
+  propertyIn,
   TRUE,
   UNDEFINED,
   unknown,
@@ -22,7 +23,6 @@ import {
 import type { Failure, LockLibrary } from '../../knowledge/libraries.js';
 import { once } from '../../memoize.js';
 import type { Node } from '../../syntax.js';
-import { propertyIn } from '../databases/updates.js';
 import { beginCommand, UNREACHABLE } from '../redis/begin.js';
 import type { Command, KeyState, Server } from '../redis/server.js';
 

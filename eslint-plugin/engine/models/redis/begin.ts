@@ -1,7 +1,7 @@
 /** Registers a command with the server model and records it in the trace. */
 import type { ExternalCall } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { FALSE, truth, unknown, type Value } from '../../interpreter/values.js';
+import { FALSE, propertyIn, truth, unknown, type Value } from '../../interpreter/values.js';
 import { isClientPackage } from '../../knowledge/clients.js';
 import type { Command, Server } from './server.js';
 
@@ -49,7 +49,5 @@ export function beginCommand(
 export const UNREACHABLE = unknown('unreachable', 'member', { name: 'Error' });
 
 /** Reads a flag of a trailing abort signal. The Go frontend lowers a context to one. */
-function hasSignalFlag(args: readonly Value[], flag: string): boolean {
-  const signal = args.at(-1);
-  return signal?.kind === 'object' && truth(signal.properties.get(flag) ?? FALSE) === true;
-}
+const hasSignalFlag = (args: readonly Value[], flag: string): boolean =>
+  truth(propertyIn(args.at(-1), flag) ?? FALSE) === true;

@@ -7,6 +7,7 @@ import {
   itemIndexOf,
   listOf,
   NULL,
+  propertyIn,
   TRUE,
   UNDEFINED,
   unknown,
@@ -340,9 +341,5 @@ function withoutHelper(call: ExternalCall): ExternalCall {
 }
 
 /** Drops the signal of `client.del(key, signal)`. */
-function withoutSignal(call: ExternalCall): ExternalCall {
-  const last = call.args.at(-1);
-  return last?.kind === 'object' && last.properties.has('aborted')
-    ? { ...call, args: call.args.slice(0, -1) }
-    : call;
-}
+const withoutSignal = (call: ExternalCall): ExternalCall =>
+  propertyIn(call.args.at(-1), 'aborted') ? { ...call, args: call.args.slice(0, -1) } : call;

@@ -247,7 +247,7 @@ const setAllNew: Handler = (args, context) => {
     server.recordEffect(command, 'refused', key, keyState, range);
     return ZERO;
   }
-  for (const [key, value] of pairsOf(args)) set(key, value, { ...{}, condition: 'nx' }, context);
+  for (const [key, value] of pairsOf(args)) set(key, value, { condition: 'nx' }, context);
   return ONE;
 };
 
@@ -266,7 +266,7 @@ const timeLeft: Handler = ([key = NULL], context) => {
 const withExpiry =
   (unit: string): Handler =>
   ([key = NULL, length = NULL, value = NULL], context) =>
-    set(key, value, { ...{}, expiry: { unit, value: length } }, context);
+    set(key, value, { expiry: { unit, value: length } }, context);
 
 /**
  * GETSET, and SET with GET. With a fixed flag it is a test-and-set: every request stores the same, so only the first one changes the
@@ -298,7 +298,7 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   setnx: ([key = NULL, value = NULL, ttl], context) => {
     const expiry =
       ttl && ttl !== NULL && context.command.client !== 'redis' ? { unit: '', value: ttl } : undefined;
-    return set(key, value, { ...{}, condition: 'nx', expiry }, context).id === OK.id ? ONE : ZERO;
+    return set(key, value, { condition: 'nx', expiry }, context).id === OK.id ? ONE : ZERO;
   },
   setex: withExpiry('EX'),
   psetex: withExpiry('PX'),

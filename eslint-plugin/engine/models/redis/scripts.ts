@@ -2,7 +2,14 @@
 import type { SourceFile } from '../../interpreter/files.js';
 import { Module } from '../../interpreter/module.js';
 import type { Activation, Scope } from '../../interpreter/scope.js';
-import { constant, isListItem, unknown, type Unknown, type Value } from '../../interpreter/values.js';
+import {
+  constant,
+  isListItem,
+  propertyIn,
+  unknown,
+  type Unknown,
+  type Value,
+} from '../../interpreter/values.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import {
@@ -15,7 +22,6 @@ import {
 } from '../../knowledge/vocabulary.js';
 import { runScript } from '../../lua/run.js';
 import { lastName, type Node, type Program } from '../../syntax.js';
-import { propertyIn } from '../databases/updates.js';
 import type { ScriptCall } from './arguments.js';
 import { packageOf } from './begin.js';
 import { executeCommand } from './commands.js';

@@ -1,9 +1,10 @@
 /** Finds where two overlapping requests met. An object for each request keeps them apart only if they met in that object. */
+import { listVariableParts } from '../../../classify/stored-value.js';
 import { initialValue } from '../../../explore/key-context.js';
 import type { Run } from '../../../interpreter/run.js';
 import type { Activation, Scope } from '../../../interpreter/scope.js';
 import type { Write } from '../../../interpreter/second-request.js';
-import { derivesFrom, leavesOf, type Value } from '../../../interpreter/values.js';
+import { derivesFrom, type Value } from '../../../interpreter/values.js';
 import { contains } from '../../../syntax.js';
 import { isSingletonService } from './lifetimes.js';
 import type { Overlapping } from './outcome.js';
@@ -14,7 +15,7 @@ export type SharedPlace = 'module' | 'object' | 'either';
 /** @param call the call that request B has repeated */
 export function findSharedPlace(outcome: Overlapping, call: Activation): SharedPlace {
   const { kind, keyOfB, trace } = outcome;
-  const parts = leavesOf(initialValue(keyOfB)).filter((leaf) => leaf.kind !== 'constant');
+  const parts = listVariableParts(initialValue(keyOfB));
   const moduleState = listModuleState(trace.run, call);
   // A token that is made on first use counts as made already, and is then the unknown content of its variable.
   const isOfModule = (part: Value): boolean =>

@@ -1,9 +1,9 @@
 /** The `redis` table, and the conversion of replies to and from Lua. */
 import { Thrown } from '../../../interpreter/flow.js';
-import { constant, NULL, unknown, type Value } from '../../../interpreter/values.js';
+import { constant, NULL, propertyIn, unknown, type Value } from '../../../interpreter/values.js';
 import { commandSpec } from '../../../knowledge/commands.js';
 import { rangeOf, type Call } from '../../ast.js';
-import { messageOf, raiseReplyError } from '../../reply-error.js';
+import { raiseReplyError } from '../../reply-error.js';
 import { LuaError, raise } from '../errors.js';
 import type { Site } from '../script.js';
 import {
@@ -88,7 +88,7 @@ export function raiseScriptError(error: Lua): never {
 export function caught(error: unknown): Lua {
   if (error instanceof LuaError) return contentOf(error.value);
   if (!(error instanceof Thrown)) throw error;
-  return messageOf(error);
+  return propertyIn(error.value, 'message') ?? error.value;
 }
 
 function sendProtected(args: readonly Lua[], site: Site): Lua {
