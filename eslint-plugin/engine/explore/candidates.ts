@@ -3,7 +3,7 @@ import { leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isAcquireName, isLockFunctionName } from '../knowledge/vocabulary.js';
 import { isIgnored } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { consumerOf } from '../syntax.js';
+import { consumerOf, isOfType } from '../syntax.js';
 import { creationKind, readBeforeAcquire } from './key-context.js';
 import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from './names.js';
 import { scanOf } from './prescan/scanned-files.js';
@@ -39,10 +39,8 @@ export const storesCallResult = ({ value }: KeyState): boolean =>
 /** Code that reads the reply of a plain SET expects that it can be refused. */
 export function readsReply({ acquire, key }: KeyState): boolean {
   const { parent } = blameSite(acquire, key);
-  return (
-    parent?.type === 'AwaitExpression' &&
-    /^(?:VariableDeclarator|UnaryExpression|IfStatement)$/.test(parent.parent.type)
-  );
+  const user = parent?.type === 'AwaitExpression' ? parent.parent : null;
+  return isOfType(user, 'VariableDeclarator', 'UnaryExpression', 'IfStatement');
 }
 
 /** True for a plain SET that hands its reply to a caller, in a file that has no conditional write for its releases to belong to. */

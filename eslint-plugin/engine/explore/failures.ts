@@ -1,6 +1,6 @@
 /** Chooses the external call that must fail for a given error handler to run. */
 import type { Command } from '../models/redis/server.js';
-import { contains, isFunction, protectedBlockOf, rejectionHandlerOf, type Node } from '../syntax.js';
+import { ancestorsInFunction, contains, protectedBlockOf, rejectionHandlerOf, type Node } from '../syntax.js';
 import { localSite } from './sites.js';
 import type { Trace } from './trace.js';
 
@@ -27,11 +27,8 @@ export function lastCallCaughtBy(
   return call < 0 ? null : call + 1;
 }
 
-function isAwaited(site: Node): boolean {
-  for (let node: Node | undefined = site; node && !isFunction(node); node = node.parent)
-    if (node.type === 'AwaitExpression') return true;
-  return false;
-}
+const isAwaited = (site: Node): boolean =>
+  ancestorsInFunction(site).some(({ type }) => type === 'AwaitExpression');
 
 /** The innermost catch clause or rejection handler that covers a node. */
 export function catchAround(site: Node): Node | null {

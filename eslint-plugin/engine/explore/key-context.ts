@@ -239,6 +239,13 @@ export function countOccurrences<Thing>(ids: readonly Thing[]): Map<Thing, numbe
   return times;
 }
 
+/** As `Map.groupBy`, which Node 20 lacks. */
+export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item]);
+  return groups;
+}
+
 export const valueArgument = ({ args, name }: Command): Value | undefined =>
   args[commandSpec(name)?.valueAt ?? 1];
 

@@ -1,6 +1,6 @@
 /** Indexes a class body once, so that a run pays only for the methods that it uses. */
 import { once } from '../memoize.js';
-import type { ClassNode, FunctionNode, TSESTree } from '../syntax.js';
+import type { ClassNode, FunctionNode, Node, TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import type { Scope } from './scope.js';
 import { functionValue } from './statements.js';
@@ -61,5 +61,7 @@ export class LazyMethods extends Map<string, Value> {
 }
 
 /** JavaScript-only parsers omit `decorators`. */
-export const hasDecorators = (node: object): boolean =>
-  'decorators' in node && Array.isArray(node.decorators) && node.decorators.length > 0;
+export const decoratorsOf = (node: Node): readonly TSESTree.Decorator[] =>
+  (node as Partial<ClassNode>).decorators ?? [];
+
+export const hasDecorators = (node: Node): boolean => decoratorsOf(node).length > 0;

@@ -8,10 +8,9 @@ import { fingerprint } from '../../interpreter/values.js';
 import type { Command } from '../../models/redis/server.js';
 import {
   ancestorsOf,
-  boundNames,
   endsWithThrow,
   functionAround,
-  isFunction,
+  parameterNames,
   someNode,
   type Node,
 } from '../../syntax.js';
@@ -54,9 +53,7 @@ const alwaysThrows = (handler: Node): boolean =>
 
 /** True if the handler tests or returns an option, as in `if (!failOpen) throw error`. The choice is then deliberate. */
 function isLeftToCaller(handler: Node): boolean {
-  const parameters = ancestorsOf(handler)
-    .filter(isFunction)
-    .flatMap(({ params }) => params.flatMap(boundNames));
+  const parameters = ancestorsOf(handler).flatMap(parameterNames);
   const isOption = (node: Node): boolean =>
     node.type === 'ThisExpression' || (node.type === 'Identifier' && parameters.includes(node.name));
   const asksOption = (node: Node): boolean =>

@@ -11,7 +11,7 @@ import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
 import { isLogMethod } from '../../knowledge/logging.js';
 import { errorAt } from '../../models/libraries/lease.js';
-import { ancestorsOf, contains, isLoop, lastName, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, isLoop, lastName, statementsOf, type Node } from '../../syntax.js';
 import { replayHolder } from '../section/replays.js';
 import { isCacheHit } from './cache-fallback.js';
 
@@ -67,8 +67,7 @@ function listGuesses(lock: LockContext): Branch[] {
 /** Both sides of `if (isLate) console.warn(…)` go on alike. */
 function onlyLogs({ site }: Branch): boolean {
   if (site?.type !== 'IfStatement' || site.alternate) return false;
-  const statements = site.consequent.type === 'BlockStatement' ? site.consequent.body : [site.consequent];
-  return statements.every(
+  return statementsOf(site.consequent).every(
     (each) => each.type === 'ExpressionStatement' && isLogMethod(lastName(each.expression)),
   );
 }

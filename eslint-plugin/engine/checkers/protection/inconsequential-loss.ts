@@ -18,12 +18,12 @@ import { causes, type Command, type KeyState } from '../../models/redis/server.j
 import {
   ancestorsInFunction,
   ancestorsOf,
-  boundNames,
   contains,
   exitsBlock,
   isFunction,
+  nodesOfType,
+  parameterNames,
   protectedBlockOf,
-  someNode,
   type FunctionNode,
   type Node,
   type Statement,
@@ -110,8 +110,7 @@ export function isBestEffort(call: Node): boolean {
 }
 
 /** True for a function such as `withLock(key, work)`, which calls one of its own parameters. */
-function callsParameter({ params, body }: FunctionNode): boolean {
-  const names = params.flatMap(boundNames);
-  const isParameterName = (node: Node): boolean => node.type === 'Identifier' && names.includes(node.name);
-  return someNode(body, (node) => node.type === 'CallExpression' && isParameterName(node.callee));
-}
+const callsParameter = (fn: FunctionNode): boolean =>
+  nodesOfType(fn.body, 'CallExpression').some(
+    ({ callee }) => callee.type === 'Identifier' && parameterNames(fn).includes(callee.name),
+  );

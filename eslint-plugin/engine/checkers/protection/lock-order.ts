@@ -1,5 +1,5 @@
 /** Reports two locks that one path acquires as X, Y and another as Y, X. Each request then holds what the other needs. */
-import type { Trace } from '../../explore/trace.js';
+import { groupBy } from '../../explore/key-context.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
 import { lastName } from '../../syntax.js';
@@ -33,11 +33,8 @@ export function checkLockOrder(sections: readonly Section[]): void {
 }
 
 function findNestings(sections: readonly Section[]): Nesting[] {
-  const byTrace = new Map<Trace, Section[]>();
-  for (const section of sections)
-    if (section.release && isSpecificPattern(section.keyState.pattern))
-      byTrace.set(section.baselineTrace, [...(byTrace.get(section.baselineTrace) ?? []), section]);
-  return [...byTrace.values()]
+  const released = sections.filter(({ release, keyState }) => release && isSpecificPattern(keyState.pattern));
+  return [...groupBy(released, ({ baselineTrace }) => baselineTrace).values()]
     .flatMap((group) =>
       group.flatMap((inner) => {
         const held = group.filter((outer) => isAcquiredInside(outer, inner.keyState.acquire));

@@ -1,7 +1,7 @@
 /** Finds the call in the analysed file that is responsible for a lock's value. */
 import { listVariableParts } from '../../classify/stored-value.js';
 import { argumentsOf } from '../../explore/arguments.js';
-import { callStack, type Report } from '../../explore/key-context.js';
+import { callStack, groupBy, type Report } from '../../explore/key-context.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { isRawMethod } from '../../knowledge/command-aliases.js';
@@ -10,14 +10,13 @@ import { defineScan } from '../../scans.js';
 import {
   ancestorsOf,
   calledName,
-  childrenOf,
   contains,
   inferredName,
+  nodesOfType,
   receiverName,
   unwrapExpression,
   type Node,
   type Program,
-  type TSESTree,
 } from '../../syntax.js';
 
 /** A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. */
@@ -77,17 +76,11 @@ function findConstructorArgument({ value, acquire }: KeyState): Pick<Report, 'si
   return null;
 }
 
-const listLiterals = (node: Node): TSESTree.Literal[] =>
-  node.type === 'Literal' ? [node] : childrenOf(node).flatMap(listLiterals);
-
 const idOf = (value: unknown): string => `${typeof value} ${String(value)}`;
 
-const literalsIn = defineScan('literals by value', (root: Node) => {
-  const found = new Map<string, TSESTree.Literal[]>();
-  for (const literal of listLiterals(root))
-    if (!found.get(idOf(literal.value))?.push(literal)) found.set(idOf(literal.value), [literal]);
-  return found;
-});
+const literalsIn = defineScan('literals by value', (root: Node) =>
+  groupBy(nodesOfType(root, 'Literal'), ({ value }) => idOf(value)),
+);
 
 const nameAt = (node: Node | undefined): string | null => {
   const inner = node && unwrapExpression(node);

@@ -1,11 +1,12 @@
 /** Finds the database transaction that a query runs in, and the point in the trace at which it commits. */
+import { decoratorsOf } from '../../interpreter/class-layout.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Run } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, propertyIn, type Value } from '../../interpreter/values.js';
 import { AMBIENT_DATABASE, TRANSACTION_DECORATOR } from '../../knowledge/orms.js';
 import { once } from '../../memoize.js';
-import { boundNames, lastName, type Node, type TSESTree } from '../../syntax.js';
+import { boundNames, lastName, type FunctionNode, type Node } from '../../syntax.js';
 import { queriesOf, someInput, type Query } from './queries.js';
 
 export interface Transaction {
@@ -90,10 +91,8 @@ function* enclosingTransactions(innermost: Activation): Generator<Transaction> {
   }
 }
 
-const findDecorator = ({ parent }: Node): Node | undefined =>
-  (parent as Partial<TSESTree.MethodDefinition> | undefined)?.decorators?.find(({ expression }) =>
-    TRANSACTION_DECORATOR.test(lastName(expression)),
-  );
+const findDecorator = ({ parent }: FunctionNode): Node | undefined =>
+  decoratorsOf(parent).find(({ expression }) => TRANSACTION_DECORATOR.test(lastName(expression)));
 
 /** Pairs each commit with its begin. Without one, as in SQLAlchemy, a transaction starts at the previous commit. */
 const manualTransactions = once((run: Run): Transaction[] => {

@@ -1,7 +1,8 @@
 /** Tells from a class's declaration whether one instance serves all requests, or each request gets its own. */
 import { bindingsIn } from '../../../explore/prescan/module-bindings.js';
+import { decoratorsOf } from '../../../interpreter/class-layout.js';
 import { identifiersIn } from '../../../interpreter/facts.js';
-import type { Class, Value } from '../../../interpreter/values.js';
+import { propertyIn, type Class, type Value } from '../../../interpreter/values.js';
 import type { Caveat } from '../../../knowledge/basis.js';
 import {
   isPerRequestBase,
@@ -10,13 +11,11 @@ import {
   isSingletonDecorator,
   isTransientScopeName,
 } from '../../../knowledge/concurrency.js';
-import { lastName, unwrapExpression, type ClassNode, type Node } from '../../../syntax.js';
+import { lastName, unwrapExpression, type Node } from '../../../syntax.js';
 
 export function classOf(instance: Value): Class | null {
   const owner =
-    instance.kind === 'object' && instance.proto?.kind === 'object'
-      ? instance.proto.properties.get('constructor')
-      : null;
+    instance.kind === 'object' && instance.proto ? propertyIn(instance.proto, 'constructor') : null;
   return owner?.kind === 'class' ? owner : null;
 }
 
@@ -26,9 +25,6 @@ export const hasModuleInstance = ({ node, scope }: Class): boolean =>
     const created = unwrapExpression(value);
     return created.type === 'NewExpression' && lastName(created.callee) === node.id?.name;
   });
-
-/** JavaScript-only parsers omit `decorators`. */
-const decoratorsOf = (node: Partial<Pick<ClassNode, 'decorators'>>): readonly Node[] => node.decorators ?? [];
 
 const mentions = (decorators: readonly Node[], test: (name: string) => boolean): boolean =>
   decorators.some((decorator) => [...identifiersIn(decorator)].some(test));

@@ -1,40 +1,34 @@
 /** How a file starts its own functions. */
+import { groupBy } from '../../../explore/key-context.js';
 import { isIterationName } from '../../../knowledge/concurrency.js';
 import { defineScan } from '../../../scans.js';
 import {
   ancestorsInFunction,
   ancestorsOf,
   calledName,
-  childrenOf,
   contains,
   functionAround,
   functionName,
   isFunction,
+  nodesOfType,
   type FunctionNode,
   type Node,
   type Program,
 } from '../../../syntax.js';
 import { promiseUseOf } from '../../section/promise-use.js';
 
-/** For each name, where it occurs. A method's name stands for the whole `this.run`. */
-const findNames = defineScan('uses of names', (root: Node) => {
-  const uses = new Map<string, Node[]>();
-  const nodes: Node[] = [root];
-  for (const node of nodes) {
-    nodes.push(...childrenOf(node));
-    if (node.type !== 'Identifier' && node.type !== 'PrivateIdentifier') continue;
-    const { parent } = node;
-    const use = parent.type === 'MemberExpression' && parent.property === node ? parent : node;
-    if (!uses.get(node.name)?.push(use)) uses.set(node.name, [use]);
-  }
-  return uses;
-});
+/** For each name, where it occurs. */
+const findNames = defineScan('uses of names', (root: Node) =>
+  groupBy(nodesOfType(root, 'Identifier', 'PrivateIdentifier'), ({ name }) => name),
+);
 
-/** Where the function's name occurs outside its body. */
+/** Where the function's name occurs outside its body. A method's name stands for the whole `this.run`. */
 const listReferences = (fn: FunctionNode, program: Program): Node[] =>
-  (findNames(program).get(functionName(fn)?.replace(/^#/, '') ?? '') ?? []).filter(
-    (use) => !contains(fn.body, use),
-  );
+  (findNames(program).get(functionName(fn)?.replace(/^#/, '') ?? '') ?? [])
+    .map((name) =>
+      name.parent.type === 'MemberExpression' && name.parent.property === name ? name.parent : name,
+    )
+    .filter((use) => !contains(fn.body, use));
 
 const callOf = (use: Node): Node | null =>
   use.parent?.type === 'CallExpression' && use.parent.callee === use ? use.parent : null;

@@ -11,6 +11,7 @@ import {
   ancestorsOf,
   functionAround,
   isFunction,
+  isOfType,
   lastName,
   someOwnNode,
   type FunctionNode,
@@ -50,8 +51,7 @@ export function isCalledInTurn(fn: FunctionNode, referencesTo: ReferencesTo): bo
 
 /** The call that has this node as an argument. */
 const receivingCall = (node: Node) =>
-  (node.parent?.type === 'CallExpression' || node.parent?.type === 'NewExpression') &&
-  node.parent.callee !== node
+  isOfType(node.parent, 'CallExpression', 'NewExpression') && node.parent.callee !== node
     ? node.parent
     : null;
 
@@ -79,9 +79,7 @@ function isInEndlessLoop(call: Node): boolean {
 }
 
 export const isOpenLoop = (node: Node): boolean =>
-  node.type === 'WhileStatement' ||
-  node.type === 'DoWhileStatement' ||
-  (node.type === 'ForStatement' && !node.test);
+  isOfType(node, 'WhileStatement', 'DoWhileStatement') || (node.type === 'ForStatement' && !node.test);
 
 const canLeave = (loop: Node): boolean =>
   someOwnNode(loop, ({ type }) => type === 'ReturnStatement' || type === 'BreakStatement');
