@@ -1,7 +1,7 @@
 /** Finds commands that are control dependent on a comparison of a GET's reply. */
 import { derivesFrom, isNullish, leavesOf, type Value } from '../interpreter/values.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command } from '../models/redis/server.js';
+import { keysWith, type Command } from '../models/redis/server.js';
 import type { Trace } from './trace.js';
 
 /** True if the reply can identify the owner, unlike that of TTL or EXISTS. */
@@ -16,11 +16,8 @@ export const guardsCommand = (read: Command, act: Command, { run, commands }: Tr
   // A clean-up of many keys may read one of them, for example to list the others.
   if (act.name === 'del' && keys.size > effects.length + 1) return false;
   // A read before the key was set tests availability, not ownership.
-  const between = commands.slice(number, act.number).flatMap((command) => command.effects);
-  if (
-    between.some(({ kind, key }) => (kind === 'write' || kind === 'acquire') && keys.has(symbolicKeyOf(key)))
-  )
-    return false;
+  const written = commands.slice(number, act.number).flatMap((one) => keysWith(one, 'write', 'acquire'));
+  if (written.some((key) => keys.has(symbolicKeyOf(key)))) return false;
   return run.branches.some(
     ({ condition, eventIndex: branchIndex }) =>
       branchIndex > eventIndex && branchIndex <= act.eventIndex && comparesWith(condition, reply),

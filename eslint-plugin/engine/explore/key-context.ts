@@ -83,13 +83,14 @@ export interface Report {
   readonly isLikely?: boolean;
 }
 
+const listUses = (command: Command): KeyUse[] => command.effects.map((effect) => ({ command, effect }));
+
 /** Once a result has replaced the token, a compare-and-delete has nothing left to release. */
 export function usesOf(trace: Trace, keyState: KeyState): KeyUse[] {
   const uses = trace.commands
     .filter(({ number }) => number > keyState.acquire.number)
-    .flatMap((command) =>
-      command.effects.filter((effect) => effect.keyState === keyState).map((effect) => ({ command, effect })),
-    );
+    .flatMap(listUses)
+    .filter(({ effect }) => effect.keyState === keyState);
   const end = uses.find((use) => recordsResult(use, keyState, trace))?.command.number ?? Infinity;
   return uses.filter(({ command }) => command.number <= end || !comparesToken(command));
 }
@@ -199,16 +200,9 @@ export function isForcedOnRequest(command: Command, trace: Trace): boolean {
 export const damageToCompetitor = (trace: Trace, from: number, { symbolicKey }: KeyState): KeyUse[] =>
   trace.commands
     .filter((command) => command.number >= from && !isForcedOnRequest(command, trace))
-    .flatMap((command) =>
-      command.effects
-        .filter(
-          ({ kind, keyState, holder }) =>
-            holder === 'B' &&
-            keyState?.symbolicKey === symbolicKey &&
-            ['delete', 'extend', 'write'].includes(kind),
-        )
-        .map((effect) => ({ command, effect })),
-    );
+    .flatMap(listUses)
+    .filter((use) => hasEffect(use, 'delete', 'extend', 'write'))
+    .filter(({ effect }) => effect.holder === 'B' && effect.keyState?.symbolicKey === symbolicKey);
 
 /** True if a command compared the token and left the key unchanged. */
 export const wasRefused = (command: Command): boolean =>

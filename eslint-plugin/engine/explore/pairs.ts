@@ -15,7 +15,7 @@ import {
   sharedPattern,
   symbolicKeyOf,
 } from '../models/redis/keys.js';
-import { causes, type Command, type Effect, type KeyState } from '../models/redis/server.js';
+import { causes, keysWith, type Command, type Effect, type KeyState } from '../models/redis/server.js';
 import { calledName, isFunction, lastName, nodesWithin, type Node } from '../syntax.js';
 import { withLockBudget } from './budget.js';
 import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.js';
@@ -361,5 +361,4 @@ const namesFormPair = (acquirerName: string, name: string): boolean =>
     !/(?:session|cache|token)$/i.test(name) &&
     (isReleaseName(lastSegment(name)) || isRenewName(lastSegment(name))));
 
-const listMissed = ({ effects }: Command): Value[] =>
-  effects.flatMap(({ kind, key }) => (kind === 'miss' ? key : []));
+const listMissed = (command: Command): Value[] => keysWith(command, 'miss');

@@ -6,7 +6,7 @@ import { execute, type Plan, type Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
 import { hasFresh } from '../interpreter/values.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
-import { causes, type Command, type Effect, type Ttl } from '../models/redis/server.js';
+import { causes, causesOnB, keysWith, type Command, type Ttl } from '../models/redis/server.js';
 import { childrenOf, type Node } from '../syntax.js';
 import { isInHandler, listOutcome, type Handler } from './handlers.js';
 
@@ -116,9 +116,7 @@ export class PathComparison {
     if (!fault?.interleaving) return false;
     const [didRenew, renews] = [this.before, this.after].map((trace) => {
       const steps = trace.plan.steps.slice(0, fault.steps?.length);
-      return this.listCommands(withFault(trace, { ...fault, steps })).some(({ effects }) =>
-        effects.some(({ kind, holder }) => kind === 'extend' && holder === 'B'),
-      );
+      return this.listCommands(withFault(trace, { ...fault, steps })).some((one) => causesOnB(one, 'extend'));
     });
     const asHolder = { steps: fault.steps ?? this.before.plan.steps };
     return !!didRenew && !renews && haveSameEffects(refused, this.observe(this.before, asHolder));
@@ -132,9 +130,7 @@ export class PathComparison {
     if (!fault?.interleaving) return false;
     const commands = this.listCommands(withFault(this.before, fault));
     const refusals = commands.filter((one) => causes(one, 'refused'));
-    const deletes = commands.filter(({ effects }) =>
-      effects.some(({ kind, holder }) => kind === 'delete' && holder === 'B'),
-    );
+    const deletes = commands.filter((one) => causesOnB(one, 'delete'));
     const isApart = (one: Command): boolean =>
       callStack(one).some(({ repeat }) => repeat !== undefined) &&
       !refusals.flatMap((refusal) => commonCall(refusal, one) ?? []).some(isInRequest);
@@ -189,11 +185,11 @@ export class PathComparison {
     const keyState = own.flatMap(({ effects }) => effects).find(({ kind }) => kind === 'acquire')?.keyState;
     const acquire = keyState?.acquire;
     // After a check, a plain SET takes the place of the acquire.
-    const start = acquire ?? own.find(({ effects }) => effects.some(({ kind }) => kind === 'write'));
+    const start = acquire ?? own.find((one) => causes(one, 'write'));
     // A fix may skip the holder's second release.
     const isRepeated = ({ number, effects }: Command): boolean =>
       effects.every(({ kind }) => kind === 'miss') &&
-      own.some((one) => one.number < number && one.effects.some(({ kind }) => kind === 'delete'));
+      own.some((one) => one.number < number && causes(one, 'delete'));
     const later = own.filter(
       (command) =>
         !isRepeated(command) &&
@@ -308,12 +304,11 @@ interface Section {
 
 const listSections = (commands: readonly Command[]): Section[] =>
   commands.flatMap((acquire) =>
-    acquire.effects.flatMap(({ kind, key: acquired }) => {
-      if (kind !== 'acquire') return [];
+    keysWith(acquire, 'acquire').flatMap((acquired) => {
       const key = symbolicKeyOf(acquired);
-      const releases = (one: Effect): boolean =>
-        (one.kind === 'delete' || one.kind === 'miss') && symbolicKeyOf(one.key) === key;
-      const shared = commands.flatMap((one) => (one.effects.some(releases) ? commonCall(acquire, one) : []));
+      const releases = (one: Command): boolean =>
+        keysWith(one, 'delete', 'miss').some((other) => symbolicKeyOf(other) === key);
+      const shared = commands.filter(releases).map((one) => commonCall(acquire, one));
       const call = callStack(acquire).find((one) => shared.includes(one));
       return call ? { key, acquire, call } : [];
     }),

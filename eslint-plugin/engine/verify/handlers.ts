@@ -2,6 +2,7 @@
  * One run may serve several requests: a set-up function registers its routes, listeners and jobs, and the interpreter calls them all.
  * A fix changes the number of awaits in one of them, and with it their interleaving. So each handler is compared on its own.
  */
+import { actsOn } from '../classify/trace-queries.js';
 import { callStack } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
@@ -25,7 +26,7 @@ export function listEditedHandlers(
   { isBesideEdit, isChanged }: FixedProgram,
 ): Handler[] {
   const handlers = server.acquired.flatMap((lock) => {
-    const own = commands.filter(({ effects }) => effects.some(({ keyState }) => keyState === lock));
+    const own = commands.filter((command) => actsOn(command, lock));
     const call = callStack(lock.acquire).find(
       (one) => isHandler(one) && own.every((command) => callStack(command).includes(one)),
     );

@@ -6,7 +6,7 @@ import { hasIdentifierLike } from '../../interpreter/facts.js';
 import { isClock, leavesOf, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import type { Command } from '../../models/redis/server.js';
+import { causes, causesOnB, type Command } from '../../models/redis/server.js';
 import { contains, lastName, type Node } from '../../syntax.js';
 
 export function checkExpiry(lock: KeyContext): void {
@@ -62,11 +62,9 @@ function recoversStaleLock({ baselineTrace, keyState, replay }: KeyContext): boo
   const recovers = ({ commands }: Trace): boolean => {
     const ttlRead = commands.findIndex(readsTtl);
     return commands.some(
-      ({ name, number, effects }) =>
-        (name === 'getset' && effects.some(({ kind }) => kind === 'write')) ||
-        (ttlRead >= 0 &&
-          number > ttlRead &&
-          effects.some(({ kind, holder }) => kind === 'extend' && holder === 'B')),
+      (command) =>
+        (command.name === 'getset' && causes(command, 'write')) ||
+        (ttlRead >= 0 && command.number > ttlRead && causesOnB(command, 'extend')),
     );
   };
   const refused = withoutTtl(replay({ interleaving: { at, when: 'alreadyHeld' } }));

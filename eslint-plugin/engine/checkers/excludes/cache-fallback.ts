@@ -8,7 +8,7 @@ import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { isMarkerWord } from '../../knowledge/vocabulary.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command, EffectKind } from '../../models/redis/server.js';
+import { keysWith, type Command, type EffectKind } from '../../models/redis/server.js';
 
 /** Working without the lock is then intended, unless the work must happen once. */
 export function fallsBackAfterCacheMiss(lock: LockContext): boolean {
@@ -18,9 +18,7 @@ export function fallsBackAfterCacheMiss(lock: LockContext): boolean {
   const usualCalls = new Set(baselineTrace.commands.map(callPathOf));
   const next = acquire.number + 1;
   const listKeys = (commands: readonly Command[], wanted: EffectKind): string[] =>
-    commands.flatMap(({ effects }) =>
-      effects.flatMap(({ kind, key }) => (kind === wanted ? symbolicKeyOf(key) : [])),
-    );
+    commands.flatMap((command) => keysWith(command, wanted)).map((key) => symbolicKeyOf(key));
   const readBefore = listKeys(baselineTrace.commands.slice(0, next), 'read');
   const filled = listKeys(baselineTrace.commands.slice(next), 'write');
   // The holder may fill the cache in code that the run has skipped.

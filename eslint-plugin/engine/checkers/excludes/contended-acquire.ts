@@ -22,7 +22,7 @@ import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom, type Guess } from '../../interpreter/values.js';
 import type { AssumptionName, Caveat } from '../../knowledge/basis.js';
 import { errorAt } from '../../models/libraries/lease.js';
-import type { Command } from '../../models/redis/server.js';
+import { causesOnB, type Command } from '../../models/redis/server.js';
 import { contains, isInFinally } from '../../syntax.js';
 import { findUnreadGuard } from '../guesses/reply.js';
 import { completeWitness } from '../guesses/runs.js';
@@ -190,11 +190,11 @@ function findThrowingRelease({ keyState, contended: { trace } }: LockContext): C
   const attempt = trace.commands[keyState.acquire.number] ?? keyState.acquire;
   const errors = new Set(trace.stepResults.flatMap(({ threw, result }) => (threw ? [result.id] : [])));
   return trace.commands.find(
-    ({ library, site, effects, activation }) =>
-      library !== null &&
-      entryOf({ activation }) === entryOf(attempt) &&
-      errors.has(errorAt(site).id) &&
-      effects.some(({ kind, holder }) => kind === 'miss' && holder === 'B'),
+    (command) =>
+      command.library !== null &&
+      entryOf(command) === entryOf(attempt) &&
+      errors.has(errorAt(command.site).id) &&
+      causesOnB(command, 'miss'),
   );
 }
 

@@ -53,6 +53,14 @@ export interface ServerFaults {
 export const causes = ({ effects }: Command, ...kinds: readonly EffectKind[]): boolean =>
   effects.some(({ kind }) => kinds.includes(kind));
 
+/** The keys on which a command has had one of these effects. */
+export const keysWith = ({ effects }: Command, ...kinds: readonly EffectKind[]): Value[] =>
+  effects.flatMap(({ kind, key }) => (kinds.includes(kind) ? key : []));
+
+/** True if a command has had this effect on a key that B held. */
+export const causesOnB = ({ effects }: Command, wanted: EffectKind): boolean =>
+  effects.some(({ kind, holder }) => kind === wanted && holder === 'B');
+
 const CHANGES: ReadonlySet<EffectKind> = new Set(['acquire', 'increment', 'write', 'delete', 'extend']);
 
 /** The list that a key is an item of, else the key itself. */
@@ -138,9 +146,7 @@ export class Server {
     const { absent } = this.plan;
     return (
       (absent?.at === number && absent.key.id === key.id) ||
-      this.commands.some(({ effects }) =>
-        effects.some((effect) => effect.kind === 'delete' && effect.key.id === key.id),
-      )
+      this.commands.some((command) => keysWith(command, 'delete').some(({ id }) => id === key.id))
     );
   }
 
