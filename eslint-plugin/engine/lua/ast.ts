@@ -12,10 +12,7 @@ export function rangeOf(node: object): Range {
   return (node as { range?: Range }).range ?? [0, 0];
 }
 
-export const isCall = (node: lua.Expression): node is Call =>
-  node.type === 'CallExpression' ||
-  node.type === 'StringCallExpression' ||
-  node.type === 'TableCallExpression';
+export const isCall = (node: lua.Node): node is Call => node.type.endsWith('CallExpression');
 
 export function callArguments(call: Call): lua.Expression[] {
   if (call.type === 'CallExpression') return call.arguments;
@@ -67,11 +64,14 @@ function addRoot(names: Set<string>, target: lua.Expression): void {
   if (node.type === 'Identifier') names.add(node.name);
 }
 
-/** All nodes of some statements. It does not recurse, because scripts may nest deeply. */
+/** All nodes of some statements, depth first. It does not recurse, because scripts may nest deeply. */
 export function nodesIn(body: readonly lua.Statement[]): lua.Node[] {
-  const nodes: lua.Node[] = [...body];
-  for (const node of nodes)
-    for (const child of Object.values(node).flat() as unknown[])
-      if (typeof child === 'object' && child !== null && 'type' in child) nodes.push(child as lua.Node);
+  const nodes: lua.Node[] = [];
+  const pending: lua.Node[] = body.toReversed();
+  for (let node = pending.pop(); node; node = pending.pop()) {
+    nodes.push(node);
+    for (const child of Object.values(node).flat().reverse() as unknown[])
+      if (typeof child === 'object' && child !== null && 'type' in child) pending.push(child as lua.Node);
+  }
   return nodes;
 }

@@ -2,7 +2,7 @@
 import { NotConcrete } from '../interpreter/built-in/regexp.js';
 import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.js';
 import { once } from '../memoize.js';
-import { nodesIn, rangeOf, stringValue, type lua } from './ast.js';
+import { isCall, nodesIn, rangeOf, stringValue, type lua } from './ast.js';
 import { callValue } from './interpreter/calls.js';
 import { LuaError, RuntimeError, TooLong } from './interpreter/errors.js';
 import { runBody } from './interpreter/execute.js';
@@ -108,7 +108,7 @@ const asArgument = (value: Value): Value =>
 
 /** The offsets of a script's calls. */
 export const callsIn = once(({ body }: lua.Chunk): readonly number[] =>
-  nodesIn(body).flatMap((node) => (node.type.endsWith('CallExpression') ? rangeOf(node)[0] : [])),
+  nodesIn(body).flatMap((node) => (isCall(node) ? rangeOf(node)[0] : [])),
 );
 
 /** The offsets of the calls that set or delete the key which a script names first. That key is taken to be its lock. */

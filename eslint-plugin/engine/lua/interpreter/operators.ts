@@ -27,13 +27,8 @@ function compared(left: Lua, right: Lua, script: Script): Value {
   if (left === right) return bool(true);
   if (right.kind !== 'constant') script.requireArgument(left);
   if (left.kind !== 'constant') script.requireArgument(right);
-  for (const [value, other] of [
-    [left, right],
-    [right, left],
-  ] as const) {
-    if (!isNothing(other) || value.kind !== 'unknown') continue;
-    return script.truth(value) === true ? bool(false) : isMissing(value);
-  }
+  const tested = isNothing(right) ? left : isNothing(left) ? right : null;
+  if (tested?.kind === 'unknown') return script.truth(tested) === true ? bool(false) : isMissing(tested);
   if (isLua(left) || isLua(right))
     return left.kind === 'unknown' || right.kind === 'unknown'
       ? condition(`${left.id}===${right.id}`, [])
@@ -63,10 +58,8 @@ function ordered(operator: string, left: Lua, right: Lua): Value {
   if (a && b && (a !== b || (a !== 'string' && a !== 'number'))) raise(`attempt to compare ${a} with ${b}`);
   if (left.kind === 'constant' && right.kind === 'constant')
     return bool(!!ON_CONSTANTS[operator]?.(left.value as never, right.value as never));
-  return condition(
-    `${left.id}${operator}${right.id}`,
-    [left, right].filter((value): value is Value => !isLua(value)),
-  );
+  const operands = [left, right].filter((value): value is Value => !isLua(value));
+  return condition(`${left.id}${operator}${right.id}`, operands);
 }
 
 function computed(operator: string, left: Lua, right: Lua): Value {

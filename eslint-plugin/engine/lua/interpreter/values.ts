@@ -114,7 +114,7 @@ export function formatNumber(value: number, digits = 14): string {
 
 /** Converts a number or string to a string; null for other types. */
 export function asString(value: Lua, digits = 14): Value | null {
-  if (value.kind === 'table' || value.kind === 'routine') return null;
+  if (isLua(value)) return null;
   if (value.kind !== 'constant' || typeof value.value === 'string') return value;
   return typeof value.value === 'number' ? constant(formatNumber(value.value, digits)) : null;
 }
@@ -135,14 +135,11 @@ export function asNumber(value: Lua): number | null {
   return typeof value.value === 'number' ? value.value : null;
 }
 
-const idsOf = (values: readonly Lua[]): string => values.map(({ id }) => id).join();
-
 /** The result of something that can't be computed, but is the same for the same arguments. */
-export const derived = (name: string, from: readonly Lua[]): Value =>
-  unknown(`${name}(${idsOf(from)})`, 'computed', {
-    name,
-    from: from.filter((value) => value.kind !== 'table' && value.kind !== 'routine'),
-  });
+export function derived(name: string, args: readonly Lua[]): Value {
+  const from = args.filter((value): value is Value => !isLua(value));
+  return unknown(`${name}(${args.map(({ id }) => id).join()})`, 'computed', { name, from });
+}
 
 export const isLua = (value: Lua): value is Exclude<Lua, Value> =>
   value.kind === 'table' || value.kind === 'routine';

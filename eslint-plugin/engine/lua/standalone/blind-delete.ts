@@ -1,7 +1,7 @@
 /** Recognises a script that deletes a key, and at most tests before whether it exists. */
 import { nodesIn, type lua } from '../ast.js';
 import { parseLua } from '../parse.js';
-import { isDelete, isNamed, isRedisCall, kindOf, positionIn } from './outline.js';
+import { isDeleteOf, isNamed, isOnlyOn, isRedisCall, kindOf, positionIn } from './outline.js';
 
 /**
  * False if the script does anything else with the key, or walks through KEYS or ARGV.
@@ -27,12 +27,6 @@ const resultOf = (node: lua.Node): lua.Node | undefined =>
     : node.type === 'ReturnStatement' && node.arguments.length === 1
       ? node.arguments[0]
       : undefined;
-
-const isOnlyOn = (key: number, { arguments: [, first, other] }: lua.CallExpression): boolean =>
-  !!first && !other && positionIn('KEYS', first) === key;
-
-const isDeleteOf = (key: number, node: lua.Node | undefined): boolean =>
-  !!node && isDelete(node) && isOnlyOn(key, node);
 
 /** True for `GET key`, `GET key ~= false`, `EXISTS key == 1` and the like. */
 function testsForKey(key: number, condition: lua.Expression): boolean {

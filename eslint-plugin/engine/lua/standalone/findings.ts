@@ -27,7 +27,8 @@ export function findUnguardedLockEffects(
     if (effect.guard !== 'unguarded') return own.some(({ passesGuard }) => passesGuard);
     if (own.length > 0) return true;
     if (acquired.has(JSON.stringify(effect.key))) return isAboutLock || isNamedAsLock(effect);
-    if (hasLockPrefix(effect)) return true;
+    // `'lock:' .. id` is a lock, whereas `job .. ':lock'` may be removed on purpose together with its record.
+    if (hasLockWord(effect.prefix)) return true;
     // A write to a key called "lock" may just as well lock an account out.
     if (effectName(effect) === 'overwrites' || !isAboutLock) return false;
     return namesSomeKey ? isNamedAsLock(effect) : hasLockName && isReleaseOrRenewal && isMainKey(effect);
@@ -35,9 +36,6 @@ export function findUnguardedLockEffects(
 }
 
 const isNamedAsLock = (effect: ScriptEffect): boolean => hasLockWord(`${effect.words} ${builtText(effect)}`);
-
-/** `'lock:' .. id` is a lock, whereas `job .. ':lock'` may be removed on purpose together with its record. */
-const hasLockPrefix = ({ prefix }: ScriptEffect): boolean => hasLockWord(prefix);
 
 /** In a script that does not name its keys: the first key, each key of a loop, or one that the caller interpolates. */
 function isMainKey({ key, words, isPassedBesideKeys }: ScriptEffect): boolean {

@@ -1,6 +1,6 @@
 /** What a script's tree shows without running it. Fixes use it to tell a plain release or renewal from a script that does more. */
-import { commandSpec, type CommandKind } from '../../knowledge/commands.js';
-import { callArguments, isCall, stringValue, type lua } from '../ast.js';
+import { commandSpec, type CommandKind, type CommandSpec } from '../../knowledge/commands.js';
+import { callArguments, isCall, nodesIn, stringValue, type lua } from '../ast.js';
 import { parseLua } from '../parse.js';
 
 export interface ScriptOutline {
@@ -31,7 +31,7 @@ export interface ScriptOutline {
 export function outlineScript(text: string): ScriptOutline | null {
   const parsed = parseLua(text);
   if (!parsed.ok) return null;
-  const nodes = listNodes(parsed.chunk.body);
+  const nodes = nodesIn(parsed.chunk.body);
   const calls = nodes.filter(isRedisCall);
   const results = nodes.flatMap((node) => (node.type === 'ReturnStatement' ? node.arguments : []));
   const comparisons = nodes.flatMap((node) =>
@@ -68,31 +68,19 @@ export function outlineScript(text: string): ScriptOutline | null {
     comparedArgument: listCompared(false)[0] ?? null,
     hasModeArgument: listCompared(true).length > 0,
     argumentReads: nodes.flatMap((node) => positionIn('ARGV', node) ?? []),
-    onlyDeletes: others.length === 0 && !!only && deletesFirstKey(only),
+    onlyDeletes: others.length === 0 && !!only && isDeleteOf(1, only),
     returnsCount:
       results.some(isDelete) && results.some((node) => node.type === 'NumericLiteral' && node.value === 0),
   };
-}
-
-function listNodes(value: unknown): lua.Node[] {
-  if (typeof value !== 'object' || value === null) return [];
-  const below = Object.values(value).flatMap(listNodes);
-  return 'type' in value ? [value as lua.Node, ...below] : below;
 }
 
 function describeNode(node: lua.Node): string[] {
   if (node.type === 'ElseClause') return [];
   if (node.type === 'StringLiteral') return [stringValue(node).toLowerCase()];
   if (node.type === 'IfClause') return [`if ${node.body.length}`];
-  return [
-    node.type === 'Identifier'
-      ? node.name
-      : 'operator' in node
-        ? node.operator
-        : 'raw' in node
-          ? node.raw
-          : node.type,
-  ];
+  if (node.type === 'Identifier') return [node.name];
+  if ('operator' in node) return [node.operator];
+  return ['raw' in node ? node.raw : node.type];
 }
 
 export const isNamed = (node: lua.Node, ...names: readonly string[]): boolean =>
@@ -104,20 +92,20 @@ export const isRedisCall = (node: lua.Node): node is lua.CallExpression =>
   isNamed(node.base.base, 'redis', 'server') &&
   isNamed(node.base.identifier, 'call', 'pcall');
 
-export const kindOf = ({ arguments: [name] }: lua.CallExpression): CommandKind | null =>
-  name?.type === 'StringLiteral' ? (commandSpec(stringValue(name).toLowerCase())?.kind ?? null) : null;
+const specOf = ({ arguments: [name] }: lua.CallExpression): CommandSpec | undefined =>
+  name?.type === 'StringLiteral' ? commandSpec(stringValue(name).toLowerCase()) : undefined;
+
+export const kindOf = (call: lua.CallExpression): CommandKind | null => specOf(call)?.kind ?? null;
 
 /** DEL or UNLINK, whose reply is a count. */
-export function isDelete(node: lua.Node): node is lua.CallExpression {
-  const [name] = isRedisCall(node) ? node.arguments : [];
-  const spec = name?.type === 'StringLiteral' ? commandSpec(stringValue(name).toLowerCase()) : undefined;
-  return spec?.kind === 'delete' && spec.keys === 'all';
-}
+const isDelete = (node: lua.Node): node is lua.CallExpression =>
+  isRedisCall(node) && kindOf(node) === 'delete' && specOf(node)?.keys === 'all';
 
-function deletesFirstKey(node: lua.Node): boolean {
-  const [, key, ...others] = isDelete(node) ? node.arguments : [];
-  return !!key && positionIn('KEYS', key) === 1 && others.length === 0;
-}
+export const isOnlyOn = (key: number, { arguments: [, first, other] }: lua.CallExpression): boolean =>
+  !!first && !other && positionIn('KEYS', first) === key;
+
+export const isDeleteOf = (key: number, node: lua.Node | undefined): boolean =>
+  !!node && isDelete(node) && isOnlyOn(key, node);
 
 export const positionIn = (table: 'ARGV' | 'KEYS', node: lua.Node): number | null =>
   node.type === 'IndexExpression' && isNamed(node.base, table) && node.index.type === 'NumericLiteral'
@@ -127,10 +115,6 @@ export const positionIn = (table: 'ARGV' | 'KEYS', node: lua.Node): number | nul
 function inspectsValue(node: lua.Node): boolean {
   if (node.type === 'MemberExpression')
     return node.indexer === ':' || isNamed(node.base, 'cjson', 'cmsgpack', 'string');
-  const call = node as lua.Expression;
-  return (
-    isCall(call) &&
-    isNamed(call.base, 'tonumber') &&
-    callArguments(call).some((one) => positionIn('ARGV', one) === null)
-  );
+  const converted = isCall(node) && isNamed(node.base, 'tonumber') ? callArguments(node) : [];
+  return converted.some((one) => positionIn('ARGV', one) === null);
 }

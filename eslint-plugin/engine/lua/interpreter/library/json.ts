@@ -112,13 +112,9 @@ const PACKED = 'cmsgpack.pack';
 
 export const CMSGPACK = library('cmsgpack', {
   pack: (args) => {
-    const plain = args.map(toJavaScript);
-    return [
-      unknown(`${PACKED}(${plain.map((item) => fingerprint(item, 5)).join()})`, 'computed', {
-        name: PACKED,
-        from: plain,
-      }),
-    ];
+    const from = args.map(toJavaScript);
+    const id = `${PACKED}(${from.map((item) => fingerprint(item, 5)).join()})`;
+    return [unknown(id, 'computed', { name: PACKED, from })];
   },
   unpack: (args) => {
     const packed = at(args, 0);

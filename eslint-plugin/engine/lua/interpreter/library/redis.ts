@@ -1,6 +1,6 @@
 /** The `redis` table, and the conversion of replies to and from Lua. */
 import { Thrown } from '../../../interpreter/flow.js';
-import { constant, NULL, propertyIn, unknown, type Value } from '../../../interpreter/values.js';
+import { constant, isNullish, NULL, propertyIn, unknown, type Value } from '../../../interpreter/values.js';
 import { commandSpec } from '../../../knowledge/commands.js';
 import { rangeOf, type Call } from '../../ast.js';
 import { raiseReplyError } from '../../reply-error.js';
@@ -45,8 +45,7 @@ function send(args: readonly Lua[], { script, node }: Site): Lua {
 }
 
 function fromReply(reply: Value, id: string): Lua {
-  if (reply.kind === 'constant' && (reply.value === null || reply.value === undefined))
-    return constant(false);
+  if (reply.kind === 'constant' && isNullish(reply)) return constant(false);
   if (reply.kind !== 'list') return reply;
   const items = reply.items.map((item, index) => fromReply(item, `${id}[${index}]`));
   return { ...sequence(id, items), open: reply.open };
@@ -101,6 +100,9 @@ function sendProtected(args: readonly Lua[], site: Site): Lua {
 
 const nothing: Routine['call'] = () => [];
 
+const constants = (numbers: Readonly<Record<string, number>>): Record<string, Lua> =>
+  Object.fromEntries(Object.entries(numbers).map(([name, value]) => [name, constant(value)]));
+
 export const REDIS = library('redis', {
   call: (args, site) => [send(args, site)],
   pcall: (args, site) => [sendProtected(args, site)],
@@ -117,12 +119,6 @@ export const REDIS = library('redis', {
   set_repl: nothing,
   setresp: nothing,
   replicate_commands: () => [constant(true)],
-  ...Object.fromEntries(
-    ['LOG_DEBUG', 'LOG_VERBOSE', 'LOG_NOTICE', 'LOG_WARNING'].map((name, level) => [name, constant(level)]),
-  ),
-  ...Object.fromEntries(
-    Object.entries({ REPL_NONE: 0, REPL_AOF: 1, REPL_SLAVE: 2, REPL_REPLICA: 2, REPL_ALL: 3 }).map(
-      ([name, value]) => [name, constant(value)],
-    ),
-  ),
+  ...constants({ LOG_DEBUG: 0, LOG_VERBOSE: 1, LOG_NOTICE: 2, LOG_WARNING: 3 }),
+  ...constants({ REPL_NONE: 0, REPL_AOF: 1, REPL_SLAVE: 2, REPL_REPLICA: 2, REPL_ALL: 3 }),
 });
