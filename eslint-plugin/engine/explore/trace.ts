@@ -203,31 +203,14 @@ const isSamePlan = (a: Plan, b: Plan, isSame = isSameStep): boolean =>
 const originOf = (step: Step | undefined): object | undefined =>
   step && 'entry' in step ? step.entry : step;
 
-const faultSignature = once(
-  ({
-    interleaving,
-    overlap,
-    preheld,
-    absent,
-    outage,
-    failingCall,
-    compared,
-    isolated = false,
-  }: Plan): string =>
-    [
-      interleaving?.at,
-      interleaving?.when,
-      interleaving?.stores?.id,
-      interleaving?.isAlike,
-      overlap?.acquire,
-      overlap && JSON.stringify([overlap.repeats, ...overlap.distinct]),
-      preheld?.at,
-      preheld?.key.id,
-      absent?.at,
-      absent?.key.id,
-      failingCall,
-      outage,
-      compared?.join(' '),
-      isolated,
-    ].join(),
+const faultSignature = once(({ interleaving, overlap, preheld, absent, ...plan }: Plan): string =>
+  [
+    [interleaving?.at, interleaving?.when, interleaving?.stores?.id, interleaving?.isAlike],
+    overlap && JSON.stringify([overlap.acquire, overlap.repeats, ...overlap.distinct]),
+    [preheld, absent].map((fault) => [fault?.at, fault?.key.id]),
+    plan.failingCall,
+    plan.outage,
+    plan.compared?.join(' '),
+    !!plan.isolated,
+  ].join(),
 );
