@@ -20,8 +20,10 @@ import {
   type Value,
 } from './values.js';
 
-/** @param how `declare` makes the names in this scope; `assign` writes to those that exist */
-export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' | 'assign'): Flow {
+/** `declare` makes the names in this scope; `assign` writes to those that exist. */
+type BindMode = 'declare' | 'assign';
+
+export function* bind(pattern: Node, value: Value, scope: Scope, how: BindMode): Flow {
   const target = unwrapExpression(pattern);
   switch (target.type) {
     case 'Identifier':
@@ -67,7 +69,7 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
 }
 
 /** An unknown caller may omit a property of its argument, so a typical default stands for it. A value that known code passes never gets one. */
-function* bindOption(pattern: Node, value: Value, scope: Scope, how: 'declare' | 'assign'): Flow {
+function* bindOption(pattern: Node, value: Value, scope: Scope, how: BindMode): Flow {
   if (pattern.type !== 'AssignmentPattern') return yield* bind(pattern, value, scope, how);
   const fallback = yield* evaluate(pattern.right, scope);
   return yield* bind(pattern.left, isInformativeDefault(fallback, scope) ? fallback : value, scope, how);
@@ -101,7 +103,7 @@ function* bindItems(
   { elements }: TSESTree.ArrayPattern,
   value: Value,
   scope: Scope,
-  how: 'declare' | 'assign',
+  how: BindMode,
 ): Flow<void> {
   const isIterated = ['list', 'object', 'constant'].includes(value.kind) && !readEnvelope(value, '0');
   if (!isIterated && value.kind !== 'collection') {
@@ -128,12 +130,8 @@ function* bindItems(
 function without(value: Value, taken: ReadonlySet<string>, site: Node, scope: Scope): Value {
   if (value.kind !== 'object') return value;
   const left = ownEntries(value, scope).filter(([, , name]) => !taken.has(name));
-  const rest = plainObject(
-    `rest:${scope.activation.idAt(site)}`,
-    left.map(([, item, name]) => [name, item]),
-  );
-  rest.open = value.open;
-  return rest;
+  const entries = left.map(([, item, name]) => [name, item] as const);
+  return { ...plainObject(`rest:${scope.activation.idAt(site)}`, entries), open: value.open };
 }
 
 /** An assignment target that is evaluated once: `list[next()] += 1` calls `next` once. */

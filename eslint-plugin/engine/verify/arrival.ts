@@ -6,13 +6,13 @@
  *     if (kind === 'book') await claim(desk, token);
  *     if (kind === 'leave') await free(desk, token);
  */
-import type { AnalysisResult } from '../checkers/result/findings.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { stepIndexOf } from '../explore/key-context.js';
 import { execute, flipBranch, type Plan, type Trace } from '../explore/trace.js';
 import type { Command } from '../models/redis/server.js';
 import { pinBranchesUpTo } from '../monitor/exits/steer-to-exit.js';
 import { ancestorsOf, contains, functionAround, type Node } from '../syntax.js';
+import type { FixedRuns } from './fixed-runs.js';
 
 /** The calls of one request, in the function that makes the token. */
 export interface TokenRoute {
@@ -26,17 +26,13 @@ export type Arrival = 'arrives' | 'notFollowed' | 'stranded';
 
 const MAX_RUNS = 10;
 
-/** @param replay runs the path of a trace in the fixed program */
-export function followToken(
-  route: TokenRoute,
-  { traces, locks }: AnalysisResult,
-  replay: (trace: Trace) => Trace | null,
-): Arrival {
+export function followToken(route: TokenRoute, runs: FixedRuns): Arrival {
+  const { traces, locks } = runs.analysis;
   const known = [...locks.map(({ baselineTrace }) => baselineTrace), ...traces];
   const before = known.find((trace) => isWhole(trace, route)) ?? steerToCall(route, known);
   if (typeof before === 'string') return before;
   const kinds = listSentAfterAcquire(before, route).flatMap(listSuccesses);
-  const after = replay(before);
+  const after = runs.replay(before);
   if (!after || after.stopped) return 'arrives';
   const now = after.commands.flatMap(listSuccesses);
   return kinds.every((kind) => now.includes(kind)) ? 'arrives' : 'stranded';

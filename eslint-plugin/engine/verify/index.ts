@@ -149,7 +149,7 @@ export class FixVerifier extends FixedRuns {
   }
 
   followToken(route: TokenRoute): Arrival {
-    return followToken(route, this.analysis, (trace) => this.replay(trace));
+    return followToken(route, this);
   }
 
   /** True if an owner that acquires again was served as usual before the fix, and no longer is. */
