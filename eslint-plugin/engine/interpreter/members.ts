@@ -57,9 +57,8 @@ export function propertyOf(of: Value, name: string, scope: Scope, key?: Value): 
   const known = expandoOf(value, name, run) ?? builtInProperty(value, name, scope);
   if (known) return known;
   // An external call may return more than its callback's promise: `router.get(path, handler).post(…)`.
-  if (value.kind === 'promise') return unknown(`${value.id}.${name}`, 'member', { name });
-  // `newTokens().access`
-  return value.kind === 'fresh'
+  // So may a generator: `newTokens().access`.
+  return value.kind === 'promise' || value.kind === 'fresh'
     ? unknown(`${value.id}.${name}`, 'member', { name, from: [value] })
     : UNDEFINED;
 }

@@ -48,6 +48,15 @@ describe('the reply of an acquire', () => {
       },
       /^undecided; excludes notShown by refusalNotFollowed/,
     ],
+    'is still pending behind a property': [
+      ship(`await kit.expect(${TAKE}).resolves.toBe(true);`),
+      UNREAD_GUARD,
+    ],
+    'is stored in an object that goes there': [
+      ship(`order.state.isMine = await ${TAKE}; await kit.verify(order);`),
+      UNREAD_GUARD,
+    ],
+    'is stored in an object that stays here': [ship(`order.isMine = await ${TAKE};`), UNCHECKED],
     'is the result of a callback': [ship(`await kit.until(() => ${TAKE});`), UNREAD_GUARD],
     'decides a branch through unread code': [ship(`if (kit.isNo(await ${TAKE})) return;`), UNREAD_GUARD],
     'goes there beside a callback': [

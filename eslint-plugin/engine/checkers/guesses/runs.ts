@@ -3,6 +3,7 @@ import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { runContended } from '../../explore/contended-run.js';
 import type { Witness } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
+import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
 import { restsOn, somePart, type Guess, type Value } from '../../interpreter/values.js';
 import type { Fact } from '../../knowledge/facts.js';
@@ -61,7 +62,8 @@ export function listInformed({ run }: Trace, other: Trace): Guess[] {
 const MAX_DEPTH = 4;
 
 /** Leaves out the ids of symbolic values, which change with each round of a loop. */
-const describeInputs = once(({ inputs, kind, site }: Guess): string => {
+const describeInputs = once((guess: Guess): string => {
+  const { inputs, kind, site } = guess;
   const parts: string[] = [];
   const note = (part: Value): boolean => {
     parts.push(
@@ -77,9 +79,17 @@ const describeInputs = once(({ inputs, kind, site }: Guess): string => {
   const mayWait = kind === 'result' || (kind === 'call' && promiseUseOf(site) === 'awaited');
   const open = (part: Value): Iterable<Value> | null =>
     mayWait && part.kind === 'promise' ? [part.value] : listContents(part);
-  for (const input of inputs) somePart(input, note, open, MAX_DEPTH);
+  for (const input of [...inputs, ...listAssigned(guess)]) somePart(input, note, open, MAX_DEPTH);
   return parts.join();
 });
+
+/** What the request stores in an input that it knows nothing else of, as in `context.isHeld = reply; verify(context)`. */
+function listAssigned({ activation, inputs }: Guess): Value[] {
+  const holders = inputs.filter(isArgument);
+  return [...activation.run.expandos].flatMap(([place, value]) =>
+    holders.some(({ id }) => place.includes(`${id}.`)) ? value : [],
+  );
+}
 
 function listContents(value: Value): Iterable<Value> | null {
   if (value.kind === 'object') return value.properties.values();
