@@ -46,10 +46,15 @@ import { defineQuery } from '../cache/queries.js';
 import type { Model } from '../interfaces.js';
 import type { Finding, HelperReference } from '../records/index.js';
 import { askExporters, helpersReceivedBy } from './providers.js';
-import { findNode, findRun, listNamed, nodesOf, usesOf } from './uses.js';
+import { findNode, findRun, listNamed, nodesOf, usesOf, type Extent } from './uses.js';
 import { targetOf } from '../../semantic/resolution/definitions.js';
 import { IMPORTS } from '../../semantic/reach.js';
 import { listSignatures, subtypesOf } from '../../semantic/types/contracts.js';
+
+export interface LockReference extends HelperReference {
+  /** True if only an injected call leads to it. */
+  readonly isInjected?: boolean;
+}
 
 /**
  * The references whose locks may get two holders through a finding.
@@ -59,20 +64,16 @@ export function listLockReferences(
   model: Model,
   { path, range, messageId }: Pick<Finding, 'messageId' | 'path' | 'range'>,
   among: ReadonlySet<string>,
-): HelperReference[] {
+): LockReference[] {
   if (hasTrait(messageId, 'keepsExclusion') || !isSearched(model, path)) return [];
   const all = model.derive('lock references', `${range.join()} ${path}`, () => {
     const file = model.parse(path);
     if (file instanceof Error) return [];
     const site = findNode(file.sourceCode.ast, range);
-    return describeReferences(
-      model,
-      followOutwards(
-        model,
-        [site],
-        trySearch(() => findOptionalToken(site)),
-      ).references,
-    );
+    const token = trySearch(() => findOptionalToken(site));
+    const direct = followOutwards(model, [site], token, 'quick').references;
+    const injected = followOutwards(model, [site], token, 'withInjected').references;
+    return describeReferences(model, new Map([...direct, ...injected]), direct);
   });
   return all.filter((reference) => {
     if (!among.has(reference.path)) return false;
@@ -89,9 +90,14 @@ export const findReach = defineQuery('reach of helpers', (model, path: string, n
     .map(({ node }) => node)
     .filter(isFunction);
   const bodies = [...listNamed(model, path, name || null), ...own].map(({ body }) => body);
-  const { references, helpers } = followOutwards(model, bodies, null);
+  const found = (['quick', 'withInjected'] as const).map((extent) =>
+    followOutwards(model, bodies, null, extent),
+  );
+  const helpers = new Set(found.flatMap((each) => [...each.helpers]));
   return {
-    files: [...new Set(Array.from(references.keys(), (node) => fileOf(node).path))],
+    files: [
+      ...new Set(found.flatMap(({ references }) => [...references.keys()]).map((node) => fileOf(node).path)),
+    ],
     names: Array.from(helpers, (helper) => calledAs(helper) ?? moduleNameOf(fileOf(helper).path)),
   };
 });
@@ -99,11 +105,12 @@ export const findReach = defineQuery('reach of helpers', (model, path: string, n
 const isSearched = (model: Model, path: string): boolean => isScript(path) && model.settingsFor(path).imports;
 
 /** @param token the optional input with which a call escapes the defect */
-function followOutwards(model: Model, sites: readonly Node[], token: Input | null) {
+function followOutwards(model: Model, sites: readonly Node[], token: Input | null, extent: Extent) {
   const helpers = new Set<FunctionNode>();
   const references = new Map<Node, FunctionNode>();
   const visit = (site: Node, input: Input | null, isWrapper: boolean): void => {
     for (const fn of functionsAround(site).filter(isCalledByName)) {
+      if (extent === 'withInjected' && onlyReceivesHelper(fn, site)) continue;
       const isReturned = resultsOf(fn).some((result) =>
         isWrapper ? contains(result, site) : wrapsMiddleware(result, site),
       );
@@ -111,7 +118,7 @@ function followOutwards(model: Model, sites: readonly Node[], token: Input | nul
       if (helpers.has(fn)) continue;
       const isHelper = makesWrapper || runsGivenWork(fn) || !!roleOf(model, fn);
       const uses = isHelper
-        ? listUses(model, fn).flatMap((each) => [each, ...listUsesOfProduct(fn, each)])
+        ? listUses(model, fn, extent).flatMap((each) => [each, ...listUsesOfProduct(fn, each)])
         : listSuppliers(model, fn, site);
       if (isHelper || uses.length > 0) helpers.add(fn);
       for (const use of uses) {
@@ -127,10 +134,18 @@ function followOutwards(model: Model, sites: readonly Node[], token: Input | nul
   return { helpers, references };
 }
 
-function listUses(model: Model, helper: FunctionNode): Node[] {
+/** True for `retry(step)` and `ship({ take })` around the call of that input. It is not their work, so their callers add no lock. */
+function onlyReceivesHelper(fn: FunctionNode, site: Node): boolean {
+  const input = isInvocation(site) && site.callee.type === 'Identifier' ? inputOf(site.callee) : null;
+  return (
+    input?.fn === fn && (input.option === null || listWorkInputs(fn).every(({ option }) => option !== null))
+  );
+}
+
+function listUses(model: Model, helper: FunctionNode, extent: Extent = 'quick'): Node[] {
   const owner = isNestHook(helper) && classOf(helper);
   if (owner) return (trySearch(() => referencesTo(owner)) ?? []).filter(isAppliedByNest);
-  const uses = usesOf(helper).uses.filter(({ kind }) => kind !== 'tableEntry');
+  const uses = usesOf(helper, extent).uses.filter(({ kind }) => kind !== 'tableEntry');
   return uses.flatMap((use) =>
     nodesOf(helper, [use])
       .filter((node) =>
@@ -211,7 +226,7 @@ function isLikelyCallOf(model: Model, helper: FunctionNode, call: CallExpression
   ).flatMap(
     (node) => propertyName(node.type === 'CallExpression' ? (node.arguments[0] ?? node.callee) : node) ?? [],
   );
-  const owners = [moduleNameOf(path), classOf(helper)?.id?.name ?? ''].map(lettersOf);
+  const owners = [moduleNameOf(path), classOf(helper)?.id?.name ?? []].flat().map(lettersOf);
   if (written.some((word) => owners.includes(lettersOf(word)))) return true;
   const namesLock = written.some(hasLockWord) || (hasLockWord(name) && name !== lettersOf(name));
   const methods = model.helpers.exportedBy(path).map((each) => each.name);
@@ -284,7 +299,10 @@ const roleOf = (model: Model, fn: FunctionNode): Helper['role'] | null =>
   listPrescanned(model, fn).find(({ node }) => node === fn)?.role ??
   (isReleaseName(calledAs(fn)) ? 'release' : null);
 
-function describeReferences(model: Model, references: ReadonlyMap<Node, FunctionNode>): HelperReference[] {
+/** Each place, with the helper that it uses. */
+type References = ReadonlyMap<Node, FunctionNode>;
+
+function describeReferences(model: Model, references: References, direct: References): LockReference[] {
   const firstReleases = new Map<Node, Node>();
   return Array.from(references, ([node, helper]) => {
     const { path, lines } = fileOf(node);
@@ -294,6 +312,7 @@ function describeReferences(model: Model, references: ReadonlyMap<Node, Function
       keyPattern: findGivenKey(node),
       within: placeOf(node).names[0] ?? findDeclaredName(node),
       anchor: spanOf(isRelease ? getOrInsert(firstReleases, activationOf(node), () => node) : node),
+      isInjected: !direct.has(node),
     };
   });
 }

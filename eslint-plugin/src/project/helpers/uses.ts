@@ -28,17 +28,19 @@ import type { CallExpression, FunctionNode, Node, Span } from '../../support/typ
 import { defineQuery } from '../cache/queries.js';
 import { modelOf } from '../cache/source-file.js';
 import type { Model } from '../interfaces.js';
+import { listInjectedCalls } from './injected-calls.js';
 import { listFilesNaming } from './naming-files.js';
 
 /** A call, with the range of the whole call, or another reference. */
 export interface HelperUse extends Span {
   /**
    * - `call`: a call that resolves to the helper
+   * - `injected`: a call of a parameter or of a registered name that has received it
    * - `namesake`: a call of its name that may run it, such as `ctx.service.lock.take()`
    * - `value`: a place that passes it on
    * - `tableEntry`: its name in a module's object, where a computed key may select it
    */
-  readonly kind: 'call' | 'namesake' | 'tableEntry' | 'value';
+  readonly kind: 'call' | 'injected' | 'namesake' | 'tableEntry' | 'value';
 }
 
 interface HelperUses {
@@ -48,8 +50,11 @@ interface HelperUses {
   readonly isExported: boolean;
 }
 
-/** For a name as common as `run`, a quick search reads only the files that also name its module, its class or a lock. */
-type Extent = 'exhaustive' | 'quick';
+/**
+ * For a name as common as `run`, a `quick` search reads only the files that also name its module, its class or a lock. Only
+ * `withInjected`, which is otherwise quick, follows the helper as a value to its injected calls.
+ */
+export type Extent = 'exhaustive' | 'quick' | 'withInjected';
 
 /** The uses of a function outside tests. */
 export function usesOf(helper: FunctionNode, extent: Extent = 'quick'): HelperUses {
@@ -101,7 +106,7 @@ function searchUses(helper: FunctionNode, extent: Extent): HelperUses {
   const { path, traits } = fileOf(helper);
   const name = calledAs(helper) ?? '';
   const resolve = () =>
-    extent === 'quick' ? callersOf(helper) : findCallers(helper, PROJECT, { isExhaustive: true });
+    extent === 'exhaustive' ? findCallers(helper, PROJECT, { isExhaustive: true }) : callersOf(helper);
   const found = traits.language ? null : trySearch(resolve);
   const calls = found ? [...found.calls, ...listCallsInBaseClasses(helper)] : [];
   const unresolved = found?.possible.flatMap((node) => invocationOf(node) ?? []) ?? [];
@@ -117,10 +122,12 @@ function searchUses(helper: FunctionNode, extent: Extent): HelperUses {
   const entries = (found ? programs : [])
     .flatMap((program) => nodesByName(program).get(name) ?? [])
     .filter((node) => isTableEntry(node) && targetOf(node) === helper);
+  const injected = found && extent === 'withInjected' ? trySearch(() => listInjectedCalls(helper)) : null;
   const describe = (kind: HelperUse['kind'], nodes: readonly Node[]): HelperUse[] =>
     nodes.map((node) => ({ ...spanOf(node), kind }));
   const uses = [
     ...describe('call', calls),
+    ...describe('injected', injected ?? []),
     ...describe('namesake', [...unresolved, ...namesakes]),
     ...describe('value', found?.passedOn ?? []),
     ...describe('tableEntry', entries),

@@ -18,7 +18,7 @@ import { nodesIn, searchPrograms } from '../sources.js';
 import { matching } from '../../workspace/text-facts.js';
 
 const RECIPES = ['useClass', 'useExisting', 'useFactory', 'useToken', 'useValue'];
-const REGISTERS = ['bind', 'rebind', 'register', 'registerInstance', 'registerSingleton', 'set'];
+export const REGISTERS = ['bind', 'rebind', 'register', 'registerInstance', 'registerSingleton', 'set'];
 
 interface Provider {
   readonly token: Node;
