@@ -58,9 +58,7 @@ export class FileSelection implements Files {
   }
 
   search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
-    return filter && findFact(filter.id) !== filter
-      ? this.searchAnew(from, needles, filter)
-      : [...askSearch(this.model, from, filter?.id ?? '', ...needles)];
+    return [...askSearch(this.model, from, filter?.id ?? '', ...needles)];
   }
 
   searchAnew(from: string, needles: readonly string[], filter?: TextFilter): string[] {
