@@ -10,7 +10,7 @@ import { buildConfigSchema } from '../rules/config-schema.js';
 import { presetSettings } from '../rules/presets.js';
 import { CacheFile } from '../workspace/cache-file.js';
 import { CONFIG_FILE, type RuleEntries } from '../workspace/config.js';
-import { CancelledError, ConfigError, Interruption } from '../workspace/errors.js';
+import { CancelledError, ConfigError, Interruption, recoverFrom } from '../workspace/errors.js';
 import { inputOfSettings } from '../workspace/inputs.js';
 import { needsFrontend, type FrontendId, type LanguageId } from '../workspace/languages.js';
 import { readSettings, type LockproofSettings } from '../workspace/settings.js';
@@ -118,13 +118,9 @@ export class Session {
     const { cacheFolder, root, folders = [], preset, onlyRules, language, parser } = this.options;
     if (cacheFolder === undefined) return [];
     const homes = (folders.length > 0 ? folders : [root]).map((folder) => resolve(folder, CONFIG_FILE));
-    try {
-      if (!homes.every((path) => this.settingsFor(path).cache)) return [];
-    } catch (error) {
-      // The first request reports it.
-      if (error instanceof ConfigError) return [];
-      throw error;
-    }
+    // The first request reports an invalid configuration.
+    if (!recoverFrom(ConfigError, false, () => homes.every((path) => this.settingsFor(path).cache)))
+      return [];
     const configs = homes.map((path) => this.configFor(path));
     const key = [root, homes, configs, preset, onlyRules, language, !parser];
     return [...(this.options.keepsCacheApart ? [[...key, 'apart']] : []), key].map(

@@ -16,7 +16,7 @@ import { RULE_PREFIX } from '../rules/prefix.js';
 import { distinct, getOrInsert } from '../support/groups.js';
 import type { Phrase, Texts } from '../support/text.js';
 import type { ProjectConfig } from '../workspace/config.js';
-import { attempt } from '../workspace/errors.js';
+import { attemptOr } from '../workspace/errors.js';
 import { quotePlace } from './bulk-suppressions.js';
 import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
 
@@ -30,6 +30,8 @@ export const RECORDED_HELPER: Texts<'baselineConflict' | 'callsRecordedHelper'> 
 };
 
 type Reported = Pick<ExaminedFinding, 'messageId' | 'path' | 'range' | 'rule'>;
+
+const NO_FINDINGS: Findings<BareFinding> = { findings: [], fragments: [] };
 
 /** The baseline as it applies to the rules that run on one linted file. */
 export class Baseline {
@@ -90,11 +92,9 @@ export class Baseline {
     return getOrInsert(this.#acceptances, path, () =>
       consultBaseline(this.#model, path, {
         helpers: hasLocks(path) ? examineFile(this.#model, path, this.#rules).helpers : [],
-        resultOf: (file) => {
-          const result = hasLocks(file) && attempt(() => this.#describe(file));
-          // A failure is reported where that file itself is linted.
-          return !result || result instanceof Error ? { findings: [], fragments: [] } : result;
-        },
+        // A failure is reported where that file itself is linted.
+        resultOf: (file) =>
+          hasLocks(file) ? attemptOr(NO_FINDINGS, () => this.#describe(file)) : NO_FINDINGS,
       }),
     );
   }

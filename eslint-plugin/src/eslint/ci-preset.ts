@@ -6,7 +6,7 @@ import { RULE_DEFINITIONS } from '../rules/index.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { presetRules, resolveRule } from '../rules/presets.js';
 import { CONFIG_FILE, NO_CONFIG, type ProjectConfig } from '../workspace/config.js';
-import { ConfigError } from '../workspace/errors.js';
+import { ConfigError, recoverFrom } from '../workspace/errors.js';
 import { Workspace } from '../workspace/workspace.js';
 
 /** A shared setting of ESLint. It makes the rules skip generated files, as `check` does, and follow every module to the locks that import it. */
@@ -28,12 +28,8 @@ export function listCiRules(folder: string): Linter.RulesRecord {
   );
 }
 
-function readConfigOf(folder: string): ProjectConfig {
-  try {
-    return new Workspace(folder, buildConfigSchema).configOf(join(folder, CONFIG_FILE));
-  } catch (error) {
-    // The rules report an invalid file as soon as they run.
-    if (error instanceof ConfigError) return NO_CONFIG;
-    throw error;
-  }
-}
+/** The rules report an invalid file as soon as they run. */
+const readConfigOf = (folder: string): ProjectConfig =>
+  recoverFrom(ConfigError, NO_CONFIG, () =>
+    new Workspace(folder, buildConfigSchema).configOf(join(folder, CONFIG_FILE)),
+  );

@@ -23,7 +23,7 @@ import { resolveRule } from '../rules/presets.js';
 import { findFile } from '../semantic/sources.js';
 import { distinct } from '../support/groups.js';
 import type { Text, Texts } from '../support/text.js';
-import { attempt } from '../workspace/errors.js';
+import { attemptOr } from '../workspace/errors.js';
 import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.js';
 
 /** Every rule has this message under ESLint. */
@@ -123,10 +123,8 @@ export function examineFile(model: Model, path: string, rules: EnabledRules): Ex
 }
 
 /** The findings of another file than the linted one. A failure is reported where that file itself is linted. */
-export function findingsIn(model: Model, path: string, rules: EnabledRules): Examined['findings'] {
-  const examined = attempt(() => examineFile(model, path, rules));
-  return examined instanceof Error ? [] : examined.findings;
-}
+export const findingsIn = (model: Model, path: string, rules: EnabledRules): Examined['findings'] =>
+  attemptOr([], () => examineFile(model, path, rules).findings);
 
 function listFilesOf({ commands }: FileLock): string[] {
   const calls = commands.flatMap(({ command }) => command.callStack);

@@ -13,7 +13,7 @@ import type { Message } from '../rules/define-rule.js';
 import { distinct } from '../support/groups.js';
 import { overlaps } from '../support/spans.js';
 import type { Texts } from '../support/text.js';
-import { attempt } from '../workspace/errors.js';
+import { attemptOr } from '../workspace/errors.js';
 import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.js';
 import { findingsIn, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
 
@@ -113,12 +113,11 @@ export class SuppressedHelpers {
   }
 
   #callsIn(path: string): readonly HelperCall[] {
-    const calls = attempt(() =>
+    return attemptOr([], () =>
       this.#model.deriveMovable('helper calls', path, () => {
         const file = this.#model.open(path);
         return file?.locks().locks.flatMap((lock) => describeHelperCalls(file, lock, patternOfKey)) ?? [];
       }),
     );
-    return calls instanceof Error ? [] : calls;
   }
 }

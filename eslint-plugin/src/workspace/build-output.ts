@@ -1,7 +1,7 @@
 /** Recognises the files that TypeScript has compiled from the project's own sources. The next build would overwrite a fix there. */
 import { dirname, join, resolve, sep } from 'node:path';
 import type { Inputs } from './inputs.js';
-import { attempt } from './errors.js';
+import { attemptOr } from './errors.js';
 import { LayoutCache } from './layout-cache.js';
 import type { FileStore } from './store.js';
 import { parseConfig } from './tsconfig.js';
@@ -45,10 +45,9 @@ export class BuildOutput {
       const names = this.store.isFile(join(folder, 'tsconfig.json'))
         ? this.store.listFolder(folder, /^tsconfig.*\.json$/)
         : [];
-      const own = names
-
-        .map((name) => attempt(() => readBuild(this.store, join(folder, name))))
-        .flatMap((build) => (!build || build instanceof Error ? [] : build));
+      const own = names.flatMap(
+        (name) => attemptOr(null, () => readBuild(this.store, join(folder, name))) ?? [],
+      );
       return dirname(folder) === folder ? own : [...own, ...this.buildsAround(dirname(folder))];
     });
   }

@@ -12,7 +12,7 @@ import { join, resolve } from 'node:path';
 import installFolder from '../install-folder.cjs';
 import { lazy } from '../support/once.js';
 import { digestOf } from './digest.js';
-import { attempt } from './errors.js';
+import { attempt, attemptOr } from './errors.js';
 import { changedAt, namesIn } from './files.js';
 
 const MAX_FILES = 32;
@@ -52,7 +52,7 @@ export class CacheFile {
 
   read(): Uint8Array | null {
     const path = join(this.folder, this.name);
-    const body = attempt(() => {
+    return attemptOr(null, () => {
       const stats = statSync(path);
       if (!stats.isFile() || stats.size > MAX_BYTES) return null;
       const bytes = readFileSync(path);
@@ -60,7 +60,6 @@ export class CacheFile {
       const rest = bytes.subarray(start);
       return bytes.subarray(0, start).equals(this.headerOf(rest)) ? rest : null;
     });
-    return body instanceof Error ? null : body;
   }
 
   /** The rename is atomic, so of several writers the last one wins. */

@@ -24,6 +24,26 @@ export function attempt<T>(compute: () => T): T | Error {
   }
 }
 
+/** Like `attempt`, for a caller that has no use for the error. */
+export function attemptOr<T, Fallback>(fallback: Fallback, compute: () => T | Error): T | Fallback {
+  const result = attempt(compute);
+  return result instanceof Error ? fallback : result;
+}
+
+/** Returns the fallback after an error of one class, and lets all others pass. */
+export function recoverFrom<T, Fallback>(
+  expected: new (...args: never[]) => Error,
+  fallback: Fallback,
+  compute: () => T,
+): T | Fallback {
+  try {
+    return compute();
+  } catch (error) {
+    if (error instanceof expected) return fallback;
+    throw error;
+  }
+}
+
 export class CancelledError extends Interruption {
   override readonly name = 'CancelledError';
 }

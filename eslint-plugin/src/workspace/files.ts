@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { canonicalPath } from './canonical-path.js';
 import { readStamp } from './disk.js';
+import { attemptOr } from './errors.js';
 
 export { basename, join };
 
@@ -12,13 +13,7 @@ export const diskObserver: {
 } = {};
 
 /** Null if the file cannot be read. */
-export function readText(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return null;
-  }
-}
+export const readText = (path: string): string | null => attemptOr(null, () => readFileSync(path, 'utf8'));
 
 /** Reads a file that ships with the plugin. */
 export const readOwn = (file: URL): Uint8Array<ArrayBuffer> => new Uint8Array(readFileSync(file));
@@ -34,13 +29,7 @@ export function foldersAbove(filename: string | null | undefined): string[] {
 }
 
 /** The names of a folder's entries; empty if it cannot be read. */
-export function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
+export const namesIn = (folder: string): string[] => attemptOr([], () => readdirSync(folder));
 
 /** The canonical path, as a part of the layout; null if it does not exist. */
 export function realPath(path: string): string | null {

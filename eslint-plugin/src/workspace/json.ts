@@ -1,5 +1,6 @@
 /** Package manifests, read again only when they have changed. */
 import { stripBom } from './encoding.js';
+import { attemptOr } from './errors.js';
 import { changedAt, diskObserver, readText } from './files.js';
 
 export interface JsonFile {
@@ -90,12 +91,8 @@ function observeNames(ranges: object, field: string): object {
 
 export function parseJsonObject(text: string | null): JsonFile['json'] | null {
   if (text === null || text.length > MAX_CHARS) return null;
-  try {
-    const json = parseJsonc(text);
-    return isObject(json) ? json : null;
-  } catch {
-    return null;
-  }
+  const json = attemptOr(null, () => parseJsonc(text));
+  return isObject(json) ? json : null;
 }
 
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -13,6 +13,7 @@ import {
   type Stamp,
 } from './disk.js';
 import { decode, isWide, stripBom, type FileContent } from './encoding.js';
+import { attemptOr } from './errors.js';
 import { positionsIn, type Inputs } from './inputs.js';
 import { languageOfFile } from './languages.js';
 import { runProbe, type Probe } from './probes.js';
@@ -164,11 +165,8 @@ export class FileStore {
   /** Sorted by name; null if the folder cannot be read. A change is announced as `FOLDERS`. */
   readFolder(folder: string): Dirent[] | null {
     this.see(folder).roles |= ROLES.walked;
-    try {
-      return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
-    } catch {
-      return null;
-    }
+    const entries = attemptOr(null, () => readdirSync(folder, { withFileTypes: true }));
+    return entries?.sort((a, b) => (a.name < b.name ? -1 : 1)) ?? null;
   }
 
   /** Overlays a file with unsaved text; null returns to the text on disk. */

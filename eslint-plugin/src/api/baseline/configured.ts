@@ -6,7 +6,7 @@ import { findReach, listLockReferences } from '../../project/helpers/lock-refere
 import type { Model } from '../../project/interfaces.js';
 import type { HelperReference } from '../../project/records/index.js';
 import type { ProjectConfig } from '../../workspace/config.js';
-import { ConfigError } from '../../workspace/errors.js';
+import { ConfigError, recoverFrom } from '../../workspace/errors.js';
 import { containsWords } from '../../workspace/words.js';
 import { quoteCode, type BareFinding, type Findings } from './candidates.js';
 import { BaselineConflict, readBaseline, type Entry } from './format.js';
@@ -85,15 +85,12 @@ export const listFormerPlaces = (
 /** True if a file may use a recorded helper, although it shows no lock. @param text need not be saved */
 export function mayUseRecordedHelper(model: Model, path: string, text: string): boolean {
   const config = model.workspace.configOf(path);
-  try {
-    return listReaches(model, readConfiguredBaseline(config)).some(
+  // The files that have a lock report an invalid baseline.
+  return recoverFrom(ConfigError, false, () =>
+    listReaches(model, readConfiguredBaseline(config)).some(
       ({ files, names }) => files.includes(path) || names.some((name) => containsWords(text, name)),
-    );
-  } catch (error) {
-    // The files that have a lock report it.
-    if (error instanceof ConfigError) return false;
-    throw error;
-  }
+    ),
+  );
 }
 
 /** @throws ConfigError */

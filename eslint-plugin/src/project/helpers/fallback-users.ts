@@ -24,7 +24,7 @@ import { isPresenceAt } from '../../semantic/flow/reply-uses.js';
 import { fileOf, findFile, textOf } from '../../semantic/sources.js';
 import { hasType } from '../../semantic/types/infer.js';
 import type { Node } from '../../support/types.js';
-import { attempt } from '../../workspace/errors.js';
+import { attemptOr } from '../../workspace/errors.js';
 import { isPublished } from '../../workspace/manifests.js';
 import type { OpenFile } from '../interfaces.js';
 import { isSentByHolders, type Releaser } from './sent-token.js';
@@ -105,8 +105,7 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
     });
   };
   const input = findOptionalToken(site);
-  const found = input && attempt(() => search(input, true));
-  return found instanceof Error ? site : found;
+  return input && attemptOr(site, () => search(input, true));
 }
 
 /** True if a run sends a helper's blind fallback only because it had to guess at a token that the caller is shown to pass. */

@@ -2,7 +2,7 @@
 import { untracked } from 'lockproof-engine/reads';
 import { codeOf } from '../../frontends/parse/components.js';
 import { once } from '../../support/once.js';
-import { ConfigError } from '../../workspace/errors.js';
+import { ConfigError, recoverFrom } from '../../workspace/errors.js';
 import { isGenerated } from '../../workspace/generated.js';
 import { isScript } from '../../workspace/languages.js';
 import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../../workspace/prefilter.js';
@@ -69,15 +69,10 @@ export class FileSelection implements Files {
 
   /** Tests are often half of a project's text. */
   private readonly withoutTests = once((listing: SearchScope): SearchScope => {
-    const tests = listing.sources.filter((path) => {
-      try {
-        return this.isSkippedTest(path);
-      } catch (error) {
-        // An invalid configuration is reported only if a search finds one of its files.
-        if (error instanceof ConfigError) return false;
-        throw error;
-      }
-    });
+    // An invalid configuration is reported only if a search finds one of its files.
+    const tests = listing.sources.filter((path) =>
+      recoverFrom(ConfigError, false, () => this.isSkippedTest(path)),
+    );
     const omitted = new Set(tests);
     const sources = listing.sources.filter((path) => !omitted.has(path));
     return { id: `${listing.id}\0code ${this.model.id}`, sources, omitted };

@@ -7,7 +7,7 @@ import { maySendAcquire } from '../../workspace/prefilter.js';
 import { defineFacts } from '../../workspace/text-facts.js';
 import { mayImport } from '../helpers/providers.js';
 import { defineQuery } from '../cache/queries.js';
-import { attempt } from '../../workspace/errors.js';
+import { attemptOr } from '../../workspace/errors.js';
 import { findKeyFiles, findLiteralFiles } from '../key-search/files.js';
 import { literalPartsOf } from '../../semantic/strings/key-patterns.js';
 import type { Model, OpenFile } from '../interfaces.js';
@@ -72,8 +72,8 @@ function isSelfReleased(model: Model, pattern: string, from: string): boolean {
 }
 
 const readHolds = defineQuery('holds', (model, path: string): Hold[] => {
-  const locks = attempt(() => model.open(path)?.localLocks());
-  return !locks || locks instanceof Error ? [] : listHolds(locks);
+  const locks = attemptOr(null, () => model.open(path)?.localLocks());
+  return locks ? listHolds(locks) : [];
 });
 
 function findCandidates(model: Model, pattern: string, { file, acts, isLock }: FileGroup): string[] {
@@ -104,6 +104,6 @@ const acquiresNear = defineFacts(
 
 const readGroups = defineQuery('groups', (model, path: string): FileGroup[] => {
   const file = model.open(path);
-  const groups = attempt(() => (file ? groupCommands(file.localLocks()) : []));
-  return groups instanceof Error ? [] : groups.map((group) => ({ ...group, file: path }));
+  const groups = attemptOr([], () => (file ? groupCommands(file.localLocks()) : []));
+  return groups.map((group) => ({ ...group, file: path }));
 });

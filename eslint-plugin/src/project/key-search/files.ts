@@ -1,7 +1,7 @@
 /** Finds the files that may name a key: by its literal text, and by the constants and functions that build it. */
 import { markRead } from 'lockproof-engine/reads';
 import type { TextFilter } from '../../workspace/source-index.js';
-import { attempt } from '../../workspace/errors.js';
+import { attemptOr } from '../../workspace/errors.js';
 import { listKeyDefinitions } from '../../semantic/strings/key-definitions.js';
 import { isScript } from '../../workspace/languages.js';
 import type { Model } from '../interfaces.js';
@@ -94,8 +94,9 @@ const readDefinitions = defineQuery('definitions', (model, path: string): Readon
   // Any new constant may be one.
   markRead(path);
   const parsed = model.parse(path);
-  const found = parsed instanceof Error ? parsed : attempt(() => listKeyDefinitions(parsed.sourceCode));
-  return found instanceof Error ? new Map() : found;
+  return attemptOr(new Map(), () =>
+    parsed instanceof Error ? parsed : listKeyDefinitions(parsed.sourceCode),
+  );
 });
 
 /** The files that a file imports, also through modules that re-export them. */

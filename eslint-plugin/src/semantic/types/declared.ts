@@ -3,6 +3,7 @@ import type { ParserServicesWithTypeInformation } from '@typescript-eslint/utils
 import type { Node } from '../../support/types.js';
 import { unwrap } from '../syntax/ast.js';
 import { libraryOfPackage, type ClientLibrary } from 'lockproof-engine/clients';
+import { attemptOr } from '../../workspace/errors.js';
 import { sourceOf } from '../sources.js';
 
 type Services = Partial<ParserServicesWithTypeInformation>;
@@ -17,20 +18,12 @@ export function declaredLibrary(receiver: Node): ClientLibrary | 'lookAlike' | n
   const member = receiver.parent;
   if (!services?.program || !services.getSymbolAtLocation || member?.type !== 'MemberExpression') return null;
   if (unwrap(member.object) !== unwrap(receiver)) return null;
-  const files = symbolFiles(services, member.property);
+  // An unresolved import is `any`: it has no symbol, and means that nothing is known.
+  const symbol = attemptOr(undefined, () => services.getSymbolAtLocation?.(member.property));
+  const files = symbol?.declarations?.map((declaration) => declaration.getSourceFile().fileName) ?? [];
   for (const file of files) {
     const library = libraryOfPackage(PACKAGE.exec(file.replaceAll('\\', '/'))?.[1] ?? '');
     if (library) return library;
   }
   return files.length > 0 && files.every((file) => STANDARD.test(file)) ? 'lookAlike' : null;
-}
-
-/** An unresolved import is `any`: it has no symbol, and means that nothing is known. */
-function symbolFiles(services: Services, property: Node): string[] {
-  try {
-    const symbol = services.getSymbolAtLocation?.(property);
-    return symbol?.declarations?.map((declaration) => declaration.getSourceFile().fileName) ?? [];
-  } catch {
-    return [];
-  }
 }

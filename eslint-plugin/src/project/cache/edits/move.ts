@@ -6,6 +6,7 @@
  * Whatever cannot be placed for certain makes the whole result be computed again.
  */
 import type { Range } from '../../../support/types.js';
+import { recoverFrom } from '../../../workspace/errors.js';
 import type { Moved } from '../../../workspace/results.js';
 import type { Shift } from './shift.js';
 
@@ -46,10 +47,5 @@ export function shiftResult(result: Moved, home: string, path: string, shift: Sh
     );
     return changed.length > 0 ? { ...fields, ...Object.fromEntries(changed) } : value;
   };
-  try {
-    return { value: move(result.value, home) };
-  } catch (error) {
-    if (error instanceof LostPosition) return null;
-    throw error;
-  }
+  return recoverFrom(LostPosition, null, () => ({ value: move(result.value, home) }));
 }
