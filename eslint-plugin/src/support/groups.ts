@@ -24,6 +24,13 @@ export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
   return groups;
 }
 
+/** The starts and all that a relation leads to from them, nearest first. */
+export function closureOf<T>(starts: Iterable<T>, neighboursOf: (item: T) => Iterable<T>): T[] {
+  const found = new Set(starts);
+  for (const item of found) for (const neighbour of neighboursOf(item)) found.add(neighbour);
+  return [...found];
+}
+
 /** Keeps the first item of each key. */
 export const distinct = <T>(items: Iterable<T>, keyOf: (item: T) => unknown): T[] =>
   [...groupBy(items, keyOf).values()].map(([first]) => first);

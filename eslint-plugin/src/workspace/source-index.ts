@@ -5,7 +5,7 @@
 import { basename, dirname, extname, isAbsolute } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { markRead, recall, remember, type Remembered } from 'lockproof-engine/reads';
-import { addTo, getOrInsert } from '../support/groups.js';
+import { addTo, closureOf, getOrInsert } from '../support/groups.js';
 import { Cache } from './cache.js';
 import { inputOfFact, type Inputs } from './inputs.js';
 import { isScript } from './languages.js';
@@ -117,13 +117,11 @@ export class SourceIndex {
   dependentsOf({ sources }: Listing, paths: readonly string[]): string[] {
     const importers = new Map<string, string[]>();
     for (const source of sources) for (const path of this.importsOf(source)) addTo(importers, path, source);
-    const found = new Set(
-      paths.flatMap((path) =>
-        this.store.isFile(path) ? (importers.get(path) ?? []) : this.findBrokenImporters(sources, path),
-      ),
+    const importersOf = (path: string): string[] => importers.get(path) ?? [];
+    const direct = paths.flatMap((path) =>
+      this.store.isFile(path) ? importersOf(path) : this.findBrokenImporters(sources, path),
     );
-    for (const path of found) for (const importer of importers.get(path) ?? []) found.add(importer);
-    return [...found].sort();
+    return closureOf(direct, importersOf).sort();
   }
 
   /** False if a file lacks one of the words of a text. */
@@ -186,10 +184,7 @@ export class SourceIndex {
   }
 
   private follow(path: string, specifiers: TextFact<string[]>): Set<string> {
-    const modules = new Set([path]);
-    for (const module of modules)
-      for (const next of this.resolveAll(module, this.read(module, specifiers))) modules.add(next);
-    return modules;
+    return new Set(closureOf([path], (module) => this.resolveAll(module, this.read(module, specifiers))));
   }
 
   private findBrokenImporters(sources: readonly string[], path: string): string[] {

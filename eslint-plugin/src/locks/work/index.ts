@@ -9,7 +9,7 @@ import {
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { sourceOf } from '../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
-import { distinct, groupBy } from '../../support/groups.js';
+import { closureOf, distinct, groupBy } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import type { CallExpression, Node, Variable } from '../../support/types.js';
 import type { FileLock, Locks } from '../index.js';
@@ -103,11 +103,8 @@ export function listResultVariables(call: Node): Variable[] {
 }
 
 /** An outline and those of all functions that it leads to. */
-export function listOutlines(outline: Outline): Outline[] {
-  const outlines = new Set([outline]);
-  for (const { calls } of outlines) for (const { callee } of calls) outlines.add(callee);
-  return [...outlines];
-}
+export const listOutlines = (outline: Outline): Outline[] =>
+  closureOf([outline], ({ calls }) => calls.map(({ callee }) => callee));
 
 /** The owner's calls that run unknown work, with no check after them. Such work cannot be stopped, but its loss can be reported. */
 export function listUnreportedWork({ unknownWork, calls, checks }: Outline): CallExpression[] {

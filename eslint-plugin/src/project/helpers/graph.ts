@@ -5,7 +5,7 @@
  */
 import { listExportedHelpers, MAP_METHODS, type Helper, type SourceFile } from 'lockproof-engine';
 import { markRead, untracked } from 'lockproof-engine/reads';
-import { addTo, distinct } from '../../support/groups.js';
+import { addTo, closureOf, distinct } from '../../support/groups.js';
 import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import { containsWords } from '../../workspace/words.js';
@@ -186,11 +186,8 @@ export class HelperGraph implements Helpers {
   }
 
   /** The modules themselves, and those that import them through a chain of modules which pass the test. */
-  private listImporters(paths: readonly string[], test: (importer: string) => boolean): Set<string> {
-    const found = new Set(paths);
-    for (const path of found)
-      for (const importer of this.importers.get(path) ?? []) if (test(importer)) found.add(importer);
-    return found;
+  private listImporters(paths: readonly string[], test: (importer: string) => boolean): string[] {
+    return closureOf(paths, (path) => this.importers.get(path)?.filter(test) ?? []);
   }
 
   /** The modules with lock code that a module imports directly, and those that it leads to. */
@@ -276,10 +273,10 @@ export class HelperGraph implements Helpers {
 
   /** The modules with lock code that imports lead to, sorted. @param end a module whose own imports are not followed */
   private listLockModules(imports: readonly string[], end?: string): string[] {
-    const closure = new Set(imports);
-    for (const path of closure)
-      if (path !== end) for (const next of this.modules.get(path)?.imports ?? []) closure.add(next);
-    return [...closure].filter((path) => this.hasLockCode(path)).sort();
+    const closure = closureOf(imports, (path) =>
+      path === end ? [] : (this.modules.get(path)?.imports ?? []),
+    );
+    return closure.filter((path) => this.hasLockCode(path)).sort();
   }
 
   private known(path: string): readonly Helper[] {

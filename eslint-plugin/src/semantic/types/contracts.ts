@@ -1,5 +1,6 @@
 /** The project's own type hierarchy: classes, the interfaces that they implement, and the declared types of object literals. */
 import { ancestorsOf, childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { closureOf } from '../../support/groups.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import { classOf, functionOf, isClass, membersOf, wrapped } from '../syntax/ast.js';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../../support/types.js';
@@ -42,14 +43,12 @@ export function declaredTypeOf(literal: Node): Node | undefined {
 }
 
 /** Nearest first. An interface or a type alias is given as its body, like the values that `valuesOf` knows only by their shape. */
-export function supertypesOf(type: Node): Node[] {
-  const found = new Set([type]);
-  for (const each of found)
-    for (const name of listHeritage(each))
-      for (const { kind, node } of instantiate(valuesOf(name), PROJECT))
-        if (kind === 'instance' || kind === 'shape') found.add(node);
-  return [...found].slice(1);
-}
+export const supertypesOf = (type: Node): Node[] => closureOf([type], listDirectSupertypes).slice(1);
+
+const listDirectSupertypes = (type: Node): Node[] =>
+  listHeritage(type)
+    .flatMap((name) => instantiate(valuesOf(name), PROJECT))
+    .flatMap(({ kind, node }) => (kind === 'instance' || kind === 'shape' ? node : []));
 
 export function nameOfType(type: Node): string | null {
   if (isClass(type)) return type.id?.name ?? null;
@@ -93,11 +92,7 @@ function searchHeirs(type: Node): Node[] {
   return [...found, ...search(module, `${imports}[^]*${inherits('\\1')}`)];
 }
 
-export function subtypesOf(type: Node): Node[] {
-  const found = new Set([type]);
-  for (const each of found) for (const heir of listHeirs(each)) found.add(heir);
-  return [...found].slice(1);
-}
+export const subtypesOf = (type: Node): Node[] => closureOf([type], listHeirs).slice(1);
 
 /** The object literals with a member of this name, in the files that contain a word. */
 export function searchLiterals(from: Node, word: string, name: string): TSESTree.ObjectExpression[] {

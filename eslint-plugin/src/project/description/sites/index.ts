@@ -1,5 +1,6 @@
 /** The call paths that lead to a lock's commands. Each path is a chain of sites, from a caller down to the command. */
 import type { TokenRoute } from 'lockproof-engine';
+import { closureOf } from '../../../support/groups.js';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
 import { asParameter } from '../../../semantic/syntax/functions.js';
 import { evaluateString, identityOf, type CallStack, type Part } from '../../../semantic/strings/evaluate.js';
@@ -52,12 +53,8 @@ export const hasPairedCaller = ({ helper }: Site): boolean => !!helper?.callers.
 
 export const isPaired = (site: Site): boolean => pairedSitesOf(site).length > 0;
 
-/** The closure of `starts` under a relation. */
-export function connect(starts: readonly Site[], neighboursOf: (site: Site) => readonly Site[]): Site[] {
-  const found = new Set(starts);
-  for (const site of found) for (const neighbour of neighboursOf(site)) found.add(neighbour);
-  return [...found];
-}
+/** The sites that a relation leads to, with the starts. */
+export const connect = closureOf<Site>;
 
 /** The site and every site that it is reached from. */
 export const withCallers = (site: Site): Site[] => connect([site], ({ helper }) => helper?.callers ?? []);
