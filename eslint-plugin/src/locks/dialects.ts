@@ -149,8 +149,7 @@ export function foreignScriptCall(
   const written = scriptDialectOf(command);
   if (!written || !command.receiver) return null;
   const library = locks.libraryAt(command.call);
-  if (!library || !SCRIPT_CALLS[library]) return null;
-  if (written === library) return null;
+  if (!library || !SCRIPT_CALLS[library] || written === library) return null;
   return library !== 'node-redis' || nameModernNodeRedis(filename, command.receiver) ? library : null;
 }
 

@@ -265,7 +265,12 @@ const findImportedFallback = ({ site, faultTrace }: Sighting): TracedCommand[] =
     .filter(({ command }) => localSite(command) !== command.site)
     .slice(0, 1);
 
-function isPartOf({ acquire, releases, renewals }: FileLock, node: Node): boolean {
-  const overlaps = ({ call }: LockCall): boolean => contains(call, node) || contains(node, call);
-  return (!!acquire && overlaps(acquire)) || releases.some(overlaps) || renewals.some(overlaps);
-}
+/** The calls that acquire, release or renew a lock, in that order. */
+export const listActs = ({ acquire, releases, renewals }: FileLock): LockCall[] => [
+  ...(acquire ? [acquire] : []),
+  ...releases,
+  ...renewals,
+];
+
+const isPartOf = (lock: FileLock, node: Node): boolean =>
+  listActs(lock).some(({ call }) => contains(call, node) || contains(node, call));

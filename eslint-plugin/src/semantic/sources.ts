@@ -7,6 +7,7 @@ import { enter } from '../frontends/parse/observed.js';
 import { lazy, once } from '../support/once.js';
 import type { Node, Program, SourceCode, Span } from '../support/types.js';
 import { walk } from '../support/walk.js';
+import { recoverFrom } from '../workspace/errors.js';
 import { isScript } from '../workspace/languages.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { FileStore } from '../workspace/store.js';
@@ -153,24 +154,20 @@ export class SearchTooLarge extends Error {
   }
 }
 
-function catchTooLarge<Result>(search: () => Result): Result | SearchTooLarge {
-  try {
-    return search();
-  } catch (error) {
-    if (error instanceof SearchTooLarge) return error;
-    throw error;
-  }
-}
-
 /** Null if the search is too large. */
-export function trySearch<Result>(search: () => Result): Result | null {
-  const found = catchTooLarge(search);
-  return found instanceof SearchTooLarge ? null : found;
-}
+export const trySearch = <Result>(search: () => Result): Result | null =>
+  recoverFrom(SearchTooLarge, null, search);
 
 /** Runs a search on first use. One that is too large is not tried again, since it is the costliest of all. */
 export function lazySearch<Result>(search: () => Result): () => Result {
-  const outcome = lazy(() => catchTooLarge(search));
+  const outcome = lazy(() => {
+    try {
+      return search();
+    } catch (error) {
+      if (error instanceof SearchTooLarge) return error;
+      throw error;
+    }
+  });
   return () => {
     const found = outcome();
     if (found instanceof SearchTooLarge) throw found;

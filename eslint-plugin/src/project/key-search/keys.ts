@@ -8,7 +8,7 @@ import {
   isStoringName,
   OWNER_SUFFIX,
 } from 'lockproof-engine/vocabulary';
-import type { FileLock } from '../../locks/index.js';
+import { listActs, type FileLock } from '../../locks/index.js';
 import { classOf, functionOf } from '../../semantic/syntax/ast.js';
 import { argumentOfJson } from '../../semantic/effects/built-ins.js';
 import { targetOf } from '../../semantic/resolution/definitions.js';
@@ -23,9 +23,9 @@ import type { CallExpression, FunctionNode, Node } from '../../support/types.js'
 import { bindingOf } from '../../semantic/syntax/variables.js';
 
 /** The key of a generic wrapper would lead to every key of the project, so it counts only where the lock begins. */
-export function listKeys({ acquire, releases, renewals, reads }: FileLock): Node[] {
-  const calls = [...(acquire ? [acquire] : []), ...releases, ...renewals, ...reads];
-  const keys = calls.flatMap(({ keyNode, call, command }, index) => {
+export function listKeys(lock: FileLock): Node[] {
+  const { acquire, reads } = lock;
+  const keys = [...listActs(lock), ...reads].flatMap(({ keyNode, call, command }, index) => {
     const key = keyNode ?? command?.keys[0];
     return key && (index === 0 || !isWrapper(functionOf(call), key)) ? key : [];
   });

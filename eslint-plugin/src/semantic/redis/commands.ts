@@ -264,9 +264,8 @@ export function startsWithCount({ elements: [first] }: TSESTree.ArrayExpression)
 const present = (items: readonly (Node | null)[]): Node[] => items.filter((item) => item !== null);
 
 function elements(node: Node | undefined): Node[] {
-  if (!node) return [];
-  const inner = unwrap(node);
-  return inner.type === 'ArrayExpression' ? present(inner.elements) : [];
+  const inner = node && unwrap(node);
+  return inner?.type === 'ArrayExpression' ? present(inner.elements) : [];
 }
 
 /** The elements of an array literal, or else the argument itself. */

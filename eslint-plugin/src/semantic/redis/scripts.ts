@@ -86,7 +86,7 @@ export function collectScripts(calls: readonly (CallExpression | TSESTree.NewExp
     const object = scripts && resolve(scripts);
     if (object?.type !== 'ObjectExpression') continue;
     for (const property of object.properties) {
-      const name = property.type === 'Property' ? propertyName(property) : null;
+      const name = propertyName(property);
       if (property.type !== 'Property' || !name) continue;
       const made = resolve(property.value);
       const held = made.type === 'CallExpression' && made.arguments[0] ? unwrap(made.arguments[0]) : made;

@@ -23,8 +23,6 @@ function listClosedExports(program: Node): (string | null)[] | null {
   const assignment = only?.parent?.parent;
   if (another || assignment?.type !== 'AssignmentExpression' || assignment.right.type !== 'ObjectExpression')
     return null;
-  const names = assignment.right.properties.map((one) =>
-    one.type === 'Property' ? propertyName(one) : null,
-  );
+  const names = assignment.right.properties.map(propertyName);
   return qualifiedNameOf(assignment.left) === 'module.exports' && !names.includes(null) ? names : null;
 }

@@ -174,12 +174,12 @@ const listTermsAt = (release: Site): string[] =>
     .flatMap(listTerms);
 
 /** What a condition implies, as text: `!(a || !b)` gives `false a` and `true b`. */
-function listTerms([node, isTrue]: Condition): string[] {
-  if (node.type === 'UnaryExpression' && node.operator === '!') return listTerms([node.argument, !isTrue]);
-  return node.type === 'LogicalExpression' && node.operator === (isTrue ? '&&' : '||')
-    ? [node.left, node.right].flatMap((side) => listTerms([side, isTrue]))
-    : [`${String(isTrue)} ${textOf(node)}`];
-}
+const listTerms = (condition: Condition): string[] =>
+  splitCondition(condition).flatMap(([node, isTrue]) =>
+    node.type === 'UnaryExpression' && node.operator === '!'
+      ? listTerms([node.argument, !isTrue])
+      : `${String(isTrue)} ${textOf(node)}`,
+  );
 
 /** True for `!redis` and `this.redis.status !== 'ready'`, where `redis` is the client that acquires. */
 function readsOnlyClient(condition: Node, acquire: Site): boolean {

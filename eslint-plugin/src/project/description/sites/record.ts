@@ -1,6 +1,7 @@
 /** What the engine's traces show about a route: which function a call ran, and where a request's commands meet. */
 import {
   callsBelow,
+  callStack,
   commonCall,
   hasRandomToken,
   isGivenToken,
@@ -55,11 +56,9 @@ export class RouteRecord {
 
   /** True if a trace has entered the function through the call. */
   hasCalled(call: Node, fn: FunctionNode): boolean {
-    return this.commandsThrough(call).some(({ command }) => {
-      for (let at: Command['activation'] | null = command.activation; at; at = at.caller)
-        if (at.site === call && at.fn === fn && !at.repeat) return true;
-      return false;
-    });
+    return this.commandsThrough(call).some(({ command }) =>
+      callStack(command).some((at) => at.site === call && at.fn === fn && !at.repeat),
+    );
   }
 
   /** Null unless a trace has sent `other` on the key that `acquire` took, within one call of a function around both. */

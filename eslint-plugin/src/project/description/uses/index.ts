@@ -1,7 +1,7 @@
 /** Turns the places that a key reaches into commands on the lock. */
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
-import type { FileLock, LockCall, TracedCommand } from '../../../locks/index.js';
+import { listActs, type FileLock, type LockCall, type TracedCommand } from '../../../locks/index.js';
 import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { isInvocation } from '../../../semantic/syntax/functions.js';
@@ -88,12 +88,6 @@ export function findOwnUses(lock: FileLock): JavaScriptUse[] {
 
 const refineRoles = (uses: readonly JavaScriptUse[]): JavaScriptUse[] =>
   uses.map((use) => refineRole(use, uses));
-
-const listActs = ({ acquire, releases, renewals }: FileLock): LockCall[] => [
-  ...(acquire ? [acquire] : []),
-  ...releases,
-  ...renewals,
-];
 
 const byPlace = (a: JavaScriptUse, b: JavaScriptUse): number =>
   a.path.localeCompare(b.path) || a.range[0] - b.range[0];

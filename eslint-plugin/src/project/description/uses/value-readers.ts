@@ -5,7 +5,7 @@
 import { defineScan } from 'lockproof-engine/scans';
 import { groupBy } from '../../../support/groups.js';
 import { escapeRegExp, matchesGlob } from '../../../support/regexp.js';
-import { calleeName, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
+import { calleeName, wrapped } from '../../../semantic/syntax/ast.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.js';
@@ -75,7 +75,7 @@ function findComparedRead(constant: Node): CallExpression | null {
     parent?.type === 'SwitchCase'
       ? parent.parent.discriminant
       : isEquality(parent) && otherOperand(parent, constant);
-  const call = operand && unwrap(resolve(operand));
+  const call = operand && resolve(operand);
   if (!call || call.type !== 'CallExpression') return null;
   const isAwaited = replyNode(call) !== wrapped(call);
   const isRead = commandAt(call)?.op === 'get' || READS_STORE.test(calleeName(call) ?? '');
