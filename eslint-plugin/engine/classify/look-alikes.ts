@@ -17,7 +17,7 @@ import { callerNames, isCalledLockKey, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
+import { derivesFrom, isClock, leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isLockedState, isSendName, isTimeName, isTokenName } from '../knowledge/vocabulary.js';
 import { isImmediate } from '../models/redis/commands.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
@@ -27,13 +27,7 @@ import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { replayExpiry } from './key-on-path.js';
 import { hasLockingCaller } from './names.js';
-import {
-  containsFreshRandom,
-  isClockReading,
-  listVariableParts,
-  storesFlag,
-  storesOwner,
-} from './stored-value.js';
+import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from './stored-value.js';
 import { tracesWithKey } from './trace-index.js';
 import {
   commandsOfStep,
@@ -261,7 +255,7 @@ function isUntestedTimestamp({ keyState, creation, names }: Facts): boolean {
   const { acquire, expiry, key, token } = keyState;
   const parts = listVariableParts(token);
   const isTime =
-    parts.length > 0 && parts.every((part) => isClockReading(part) || isTimeName(wordsOf({ key: part })));
+    parts.length > 0 && parts.every((part) => isClock(part) || isTimeName(wordsOf({ key: part })));
   const isUntested = isResultDiscarded(acquire.site) && acquire.written.at(-1)?.kind !== 'function';
   const isNamed = names.busyKey || hasLockWord(`${wordsOf({ key })} ${callerNames(acquire)[0] ?? ''}`);
   return creation === 'acquire' && !expiry && isTime && isUntested && !isNamed;
@@ -281,7 +275,7 @@ const isStoredNumber = (keyState: KeyState): boolean =>
 export function isFirstTimestamp(facts: Facts): boolean {
   const { baselineTrace, keyState, creation } = facts;
   const parts = listVariableParts(initialValue(keyState));
-  const isTime = parts.length > 0 && parts.every(isClockReading);
+  const isTime = parts.length > 0 && parts.every(isClock);
   if (creation !== 'acquire' || !isTime) return false;
   const { trace, skipsWork } = facts.contended;
   const step = stepIndexOf(baselineTrace, keyState.acquire);

@@ -2,7 +2,15 @@
 import { readsValue } from '../explore/control-dependence.js';
 import { wordsOf } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
-import { derivesFrom, hasFresh, leavesOf, somePart, type Fresh, type Value } from '../interpreter/values.js';
+import {
+  derivesFrom,
+  hasFresh,
+  isClock,
+  leavesOf,
+  somePart,
+  type Fresh,
+  type Value,
+} from '../interpreter/values.js';
 import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -24,8 +32,6 @@ export const listVariableParts = (value: Value): Value[] =>
 
 /** Equal for two values that are made of the same inputs, whatever their literal parts are. */
 export const idOfVariables = (value: Value): string => String(listVariableParts(value).map(({ id }) => id));
-
-export const isClockReading = (value: Value): boolean => value.kind === 'fresh' && value.source === 'clock';
 
 export const inputsOf = (value: Value): readonly Value[] | null =>
   value.kind === 'template' ? value.parts : value.kind === 'unknown' ? value.from : null;
@@ -63,7 +69,7 @@ export const storesFlag = ({ value }: KeyState): boolean =>
 
 /** A last-seen timestamp under a key such as `heartbeat:7`. */
 export const storesHeartbeat = ({ key, value }: KeyState): boolean =>
-  isHeartbeatWord(wordsOf({ key })) && leavesOf(value).every(isClockReading);
+  isHeartbeatWord(wordsOf({ key })) && leavesOf(value).every(isClock);
 
 /** A fresh UUID that is never read can only be meant as an owner token. */
 export const storesUnreadToken = ({ keyState: { value, pattern }, traces }: Facts): boolean =>

@@ -1,8 +1,7 @@
 /** Reports a key that contains a value which this request or its process has generated. No other server ever asks for that key. */
-import { isClockReading } from '../../classify/stored-value.js';
 import { callStack } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
-import { isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
+import { isClock, isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
 import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';
 import { patternOf, sharedPattern } from '../../models/redis/keys.js';
 import { ancestorsInFunction, ancestorsOf, contains, isFunction, lastName, type Node } from '../../syntax.js';
@@ -77,7 +76,7 @@ function distinctInputs(value: Value): readonly Value[] | null {
   const isScaled =
     value.name === '*' &&
     value.from.some((factor) => factor.kind === 'constant' && Number(factor.value) >= MIN_RANDOM_RANGE);
-  const isCutRandom = (isScaled || TRUNCATION.test(value.name)) && !someInput(value, isClockReading);
+  const isCutRandom = (isScaled || TRUNCATION.test(value.name)) && !someInput(value, isClock);
   const isUnaryPlus = value.id === unknown(`+${value.from[0]?.id ?? ''}`, 'computed').id;
   return CONVERSION.test(value.name) || isUnaryPlus || isCutRandom ? value.from : null;
 }

@@ -3,14 +3,13 @@
  *
  * B holds the key for the first attempt only. Each timer that is pending before the retry then gets a run in which it fires first.
  */
-import { isClockReading } from '../../classify/stored-value.js';
 import { namesKey } from '../../classify/trace-queries.js';
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
 import { findRetry, stepIndexOf, usesOf } from '../../explore/key-context.js';
 import type { AnalysisContext, Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { derivesFrom, isClock, leavesOf } from '../../interpreter/values.js';
 import { once } from '../../memoize.js';
 import type { KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
@@ -108,7 +107,7 @@ function mayStopRetries({ run, events }: Trace, firedAt: number, late: KeyState,
   const { eventIndex } = late.acquire;
   const tests = run.branches.filter((test) => test.eventIndex <= eventIndex);
   const watchesClock = tests.some(
-    (test) => test.eventIndex > section.start && leavesOf(test.condition).some(isClockReading),
+    (test) => test.eventIndex > section.start && leavesOf(test.condition).some(isClock),
   );
   const cancels = ({ kind, scope, self, name }: TraceEvent): boolean =>
     kind === 'call' &&

@@ -1,7 +1,6 @@
 /** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
 import { enclosingHandler, isHeartbeat } from '../../classify/behaviour.js';
 import { replayExpiry } from '../../classify/key-on-path.js';
-import { isClockReading } from '../../classify/stored-value.js';
 import { namesKey } from '../../classify/trace-queries.js';
 import { isToken } from '../../explore/candidates.js';
 import { eventIds } from '../../explore/contended-run.js';
@@ -24,7 +23,7 @@ import { localSite } from '../../explore/sites.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { Activation } from '../../interpreter/scope.js';
-import { leavesOf, somePart, type Value } from '../../interpreter/values.js';
+import { isClock, leavesOf, somePart, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
 import { someInput } from '../../models/databases/queries.js';
@@ -124,7 +123,7 @@ function reactsOnOtherBranch(lost: Trace, renewal: Command, lock: KeyContext): b
   const { run, context } = lock.baselineTrace;
   const test = lost.run.branches.find(
     ({ site, loading, condition }) =>
-      !loading && someInput(condition, isClockReading) && run.branches.every((usual) => usual.site !== site),
+      !loading && someInput(condition, isClock) && run.branches.every((usual) => usual.site !== site),
   );
   return (
     !!test && !context.hasThreads && reactsToLoss(lock.replay(flipBranch(lost.plan, test)), renewal, lock)

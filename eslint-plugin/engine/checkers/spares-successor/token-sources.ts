@@ -1,11 +1,12 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
-import { containsFreshRandom, isClockReading, listVariableParts } from '../../classify/stored-value.js';
+import { containsFreshRandom, listVariableParts } from '../../classify/stored-value.js';
 import { initialValue } from '../../explore/key-context.js';
 import {
   derivesFrom,
   hasFresh,
   hasUnknownSpread,
   isApproximate,
+  isClock,
   leavesOf,
   somePart,
   type FreshSource,
@@ -154,7 +155,7 @@ export function makerOf(keyState: KeyState): TokenMaker {
 
 /** True if a reading of the clock reaches the value to the second or finer. The day is the same for a late holder and the next one. */
 const hasExactTime = (value: Value): boolean =>
-  somePart(value, isClockReading, (part) => {
+  somePart(value, isClock, (part) => {
     if (part.kind === 'object') return part.properties.values();
     if (part.kind !== 'unknown') return part.kind === 'template' ? part.parts : null;
     const [, divisor] = part.from;

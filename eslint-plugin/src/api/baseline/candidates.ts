@@ -1,6 +1,5 @@
 /** Describes the findings of a run in the terms of a baseline's entries. */
 import { listHelperCallers } from '../../project/helpers/helper-callers.js';
-import type { LockReference } from '../../project/helpers/lock-references.js';
 import type {
   Finding,
   HelperCall,
@@ -51,7 +50,7 @@ export interface Findings<Item = QuotedFinding> {
   /** The locks of the same files. */
   readonly fragments: readonly Pick<LockFragment, 'helperCalls' | 'key' | 'keyPattern' | 'uses'>[];
   /** The references in those files to the helper that has a finding. Without it, only the calls that runs have followed count. */
-  readonly referencesTo?: (finding: BareFinding) => readonly LockReference[];
+  readonly referencesTo?: (finding: BareFinding) => readonly HelperReference[];
   /** True if the release that recorded some callers may have missed the calls of a lock. */
   readonly mayHaveBeenUnseen?: (lock: readonly HelperCall[], recorded: readonly Caller[]) => boolean;
 }
@@ -60,7 +59,7 @@ export interface Findings<Item = QuotedFinding> {
 export function listReferences(
   { fragments, referencesTo }: Findings,
   { finding, calls }: Candidate,
-): LockReference[] {
+): HelperReference[] {
   const isAmong = (others: readonly HelperCall[], reference: HelperReference): boolean =>
     others.some((call) => isSamePlace(call, reference));
   return (referencesTo?.(finding) ?? []).filter(

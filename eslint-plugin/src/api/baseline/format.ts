@@ -37,8 +37,6 @@ export interface Entry extends LockName {
   readonly callers?: readonly Caller[];
   /** Every reference to the helper, whether or not a run has followed it. Absent in entries of 0.6.0 and earlier. */
   readonly references?: readonly Caller[];
-  /** True if `references` has the injected calls too. Absent in entries of 0.7.0 and earlier. */
-  readonly listsInjected?: boolean;
   count: number;
 }
 
@@ -170,10 +168,7 @@ export function formatBaseline(file: string, result: Findings): string {
     const { finding, expression, calls } = candidate;
     const { path, rule, messageId, code, keyPattern: key, within } = finding;
     const callers = calls.map(record);
-    const references = result.referencesTo && {
-      references: listReferences(result, candidate).map(record),
-      listsInjected: true,
-    };
+    const references = result.referencesTo && { references: listReferences(result, candidate).map(record) };
     const entry = {
       file: nameOf(path),
       rule,

@@ -81,14 +81,12 @@ function acceptByCallers(
 function compareCallers(
   result: Findings,
   candidate: Candidate,
-  { file, callers, references, listsInjected }: Entry,
+  { file, callers, references }: Entry,
   entries: readonly Entry[],
 ): Pick<Accepted, 'claimed' | 'newCalls'> {
   if (!callers) return { claimed: [], newCalls: [] };
   const stillAcquires = (caller: Caller): boolean => acquires(result, caller);
-  const present = (references ? listReferences(result, candidate) : []).filter(
-    ({ isInjected }) => !isInjected || listsInjected,
-  );
+  const present = references ? listReferences(result, candidate) : [];
   const followed = claimCallers(candidate.calls, callers, stillAcquires);
   const written = claimCallers(present, references ?? [], stillAcquires);
   const wasUnfollowed = (call: HelperReference): boolean => {
