@@ -154,16 +154,14 @@ export const post = (req) => ship(req.scope.cradle);`,
   expect((await checkJson(cwd)).findings).toEqual([]);
 });
 
-test('an entry of 0.7.0 accepts the injected calls that it could not record', async () => {
+test('an entry without references, as 0.6.0 wrote it, accepts the injected calls', async () => {
   const { cwd, edit, lint } = await record({
     'app.js': DECORATE,
     'jobs.js': job('app', 'app.mutex', 'app.vacate')('ship'),
   });
   edit(FILE, (text) =>
-    text.replaceAll('"listsInjected": true,', '').replaceAll(/,\s*\{\s*"file": "jobs.js"[^}]*\}/g, ''),
+    JSON.stringify(JSON.parse(text), (name, value: unknown) => (name === 'references' ? undefined : value)),
   );
   expect(readFileSync(join(cwd, FILE), 'utf8')).not.toContain('jobs.js');
   expect([(await checkJson(cwd)).findings, await lint()]).toEqual([[], []]);
-  edit('app.js', (text) => `${text}\nexport const more = (app) => app.decorate('other', take);`);
-  expect(await check(cwd)).toMatchObject({ code: 1 });
 });

@@ -51,11 +51,6 @@ import { targetOf } from '../../semantic/resolution/definitions.js';
 import { IMPORTS } from '../../semantic/reach.js';
 import { listSignatures, subtypesOf } from '../../semantic/types/contracts.js';
 
-export interface LockReference extends HelperReference {
-  /** True if only an injected call leads to it. */
-  readonly isInjected?: boolean;
-}
-
 /**
  * The references whose locks may get two holders through a finding.
  * @param among the files to list them in. Each that has one is analysed, since a run may show that its key is no lock.
@@ -64,16 +59,14 @@ export function listLockReferences(
   model: Model,
   { path, range, messageId }: Pick<Finding, 'messageId' | 'path' | 'range'>,
   among: ReadonlySet<string>,
-): LockReference[] {
+): HelperReference[] {
   if (hasTrait(messageId, 'keepsExclusion') || !isSearched(model, path)) return [];
   const all = model.derive('lock references', `${range.join()} ${path}`, () => {
     const file = model.parse(path);
     if (file instanceof Error) return [];
     const site = findNode(file.sourceCode.ast, range);
     const token = trySearch(() => findOptionalToken(site));
-    const direct = followOutwards(model, [site], token, 'quick').references;
-    const injected = followOutwards(model, [site], token, 'withInjected').references;
-    return describeReferences(model, new Map([...direct, ...injected]), direct);
+    return describeReferences(model, followOutwards(model, [site], token).references);
   });
   return all.filter((reference) => {
     if (!among.has(reference.path)) return false;
@@ -90,14 +83,9 @@ export const findReach = defineQuery('reach of helpers', (model, path: string, n
     .map(({ node }) => node)
     .filter(isFunction);
   const bodies = [...listNamed(model, path, name || null), ...own].map(({ body }) => body);
-  const found = (['quick', 'withInjected'] as const).map((extent) =>
-    followOutwards(model, bodies, null, extent),
-  );
-  const helpers = new Set(found.flatMap((each) => [...each.helpers]));
+  const { references, helpers } = followOutwards(model, bodies, null);
   return {
-    files: [
-      ...new Set(found.flatMap(({ references }) => [...references.keys()]).map((node) => fileOf(node).path)),
-    ],
+    files: [...new Set(Array.from(references.keys(), (node) => fileOf(node).path))],
     names: Array.from(helpers, (helper) => calledAs(helper) ?? moduleNameOf(fileOf(helper).path)),
   };
 });
@@ -105,12 +93,12 @@ export const findReach = defineQuery('reach of helpers', (model, path: string, n
 const isSearched = (model: Model, path: string): boolean => isScript(path) && model.settingsFor(path).imports;
 
 /** @param token the optional input with which a call escapes the defect */
-function followOutwards(model: Model, sites: readonly Node[], token: Input | null, extent: Extent) {
+function followOutwards(model: Model, sites: readonly Node[], token: Input | null) {
   const helpers = new Set<FunctionNode>();
   const references = new Map<Node, FunctionNode>();
   const visit = (site: Node, input: Input | null, isWrapper: boolean): void => {
     for (const fn of functionsAround(site).filter(isCalledByName)) {
-      if (extent === 'withInjected' && onlyReceivesHelper(fn, site)) continue;
+      if (onlyReceivesHelper(fn, site)) continue;
       const isReturned = resultsOf(fn).some((result) =>
         isWrapper ? contains(result, site) : wrapsMiddleware(result, site),
       );
@@ -118,7 +106,7 @@ function followOutwards(model: Model, sites: readonly Node[], token: Input | nul
       if (helpers.has(fn)) continue;
       const isHelper = makesWrapper || runsGivenWork(fn) || !!roleOf(model, fn);
       const uses = isHelper
-        ? listUses(model, fn, extent).flatMap((each) => [each, ...listUsesOfProduct(fn, each)])
+        ? listUses(model, fn, 'withInjected').flatMap((each) => [each, ...listUsesOfProduct(fn, each)])
         : listSuppliers(model, fn, site);
       if (isHelper || uses.length > 0) helpers.add(fn);
       for (const use of uses) {
@@ -299,10 +287,7 @@ const roleOf = (model: Model, fn: FunctionNode): Helper['role'] | null =>
   listPrescanned(model, fn).find(({ node }) => node === fn)?.role ??
   (isReleaseName(calledAs(fn)) ? 'release' : null);
 
-/** Each place, with the helper that it uses. */
-type References = ReadonlyMap<Node, FunctionNode>;
-
-function describeReferences(model: Model, references: References, direct: References): LockReference[] {
+function describeReferences(model: Model, references: ReadonlyMap<Node, FunctionNode>): HelperReference[] {
   const firstReleases = new Map<Node, Node>();
   return Array.from(references, ([node, helper]) => {
     const { path, lines } = fileOf(node);
@@ -312,7 +297,6 @@ function describeReferences(model: Model, references: References, direct: Refere
       keyPattern: findGivenKey(node),
       within: placeOf(node).names[0] ?? findDeclaredName(node),
       anchor: spanOf(isRelease ? getOrInsert(firstReleases, activationOf(node), () => node) : node),
-      isInjected: !direct.has(node),
     };
   });
 }
