@@ -45,8 +45,8 @@ const GAPS = {
     zh: '分析过的路径都没有执行到这条操作该键的命令',
   },
   defectNotReported: {
-    en: 'A run goes wrong here, but there is no finding, because this code is excluded from the check or its name suggests that it is deliberate',
-    zh: '运行表明这里有问题，但这段代码被排除在检查之外，或者从名称看是有意为之',
+    en: 'A run goes wrong here, but there is no finding, because the option for it is off, this code is excluded, or its name suggests that it is deliberate',
+    zh: '运行表明这里有问题，但对应的选项已关闭，或这段代码被排除在检查之外，或者从名称看是有意为之',
   },
   helperNotRead: {
     en: 'The analysis could not follow this call into the lock helper',
