@@ -10,7 +10,7 @@ export default defineRule({
   name: 'require-release',
   description: {
     en: 'require every exit of a function to release the lock that it acquired',
-    zh: '要求在同一函数内加锁和释放时，每条退出路径都释放锁',
+    zh: '要求函数的每条退出路径都释放它获取的锁',
   },
   preset: 'recommended',
   level: 'warn',

@@ -5,7 +5,7 @@ export default defineRule({
   name: 'require-write-guard',
   description: {
     en: 'require database writes under a lock to have their own condition',
-    zh: '要求锁内的数据库写操作自带条件（条件更新、版本号或 fencing token）',
+    zh: '要求锁内的数据库写操作自带条件',
   },
   preset: 'strict',
   fix: 'none',
