@@ -93,6 +93,15 @@ describe('the reply of an acquire', () => {
     ],
     "goes to the project's closure that throws": [demand('orStop'), 'pass'],
     "goes to the project's closure that logs": [demand('orNote'), UNCHECKED],
+    'reaches unread code in a catch, which cannot skip the finally': [
+      ship(
+        '',
+        `try { if (!(await ${TAKE})) throw new Error('busy'); await save(id); }
+        catch (error) { await kit.report(error.message); } finally { await free(key, token); }`,
+        HELPERS.replace('eval(UNLOCK, 1, key, token)', 'del(key)'),
+      ),
+      /sparesSuccessor refuted by .*releaseWithoutAcquire/,
+    ],
     'is no excuse for a blind DEL': [
       ship(`kit.insist(await ${TAKE});`, WORK, HELPERS.replace('eval(UNLOCK, 1, key, token)', 'del(key)')),
       /sparesSuccessor refuted by .*blindDelete/,

@@ -112,12 +112,15 @@ function wouldSkipOffence(guess: Guess, { faulted: { events }, offence }: Runs):
   const offending = event ? listSites(locateEvent(event)) : [];
   return !listSites(guess)
     .flatMap(ancestorsOf)
-    .some(
-      ({ parent }, index, blocks) =>
-        parent?.type === 'TryStatement' &&
-        parent.block === blocks[index] &&
-        offending.some((site) => contains(parent, site) && !contains(parent.block, site)),
-    );
+    .flatMap(listClausesAfter)
+    .some((clause) => offending.some((site) => contains(clause, site)));
+}
+
+/** The clauses that still run if this part of a `try` statement throws. */
+function listClausesAfter(part: Node): Node[] {
+  const { parent } = part;
+  if (parent?.type !== 'TryStatement' || part === parent.finalizer) return [];
+  return [parent.handler, parent.finalizer].flatMap((clause) => (clause && clause !== part ? clause : []));
 }
 
 const listSites = (inner: Located): Node[] => [
