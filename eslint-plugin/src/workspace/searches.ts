@@ -3,7 +3,6 @@ import { markRead, untracked } from 'lockproof-engine/reads';
 import { getOrInsert } from '../support/groups.js';
 import type { Inputs } from './inputs.js';
 import { isGenerated } from './generated.js';
-import type { TextFilter } from './source-index.js';
 import { textOf, type FileStore } from './store.js';
 import { findFact, type TextFact } from './text-facts.js';
 import { containsWords, hashWords, hasWord, readWords, type Words } from './words.js';
@@ -24,7 +23,7 @@ export interface SearchScope {
 interface Search extends Pick<SearchScope, 'omitted'> {
   readonly needles: readonly string[];
   readonly hashes: Int32Array;
-  /** Only its id is left of a filter that another process has defined, and this one has not. */
+  /** Only its id is left of a filter that another process made for one search. */
   readonly filter: TextFact<unknown> | string | undefined;
   /** Sorted. */
   readonly paths: readonly string[];
@@ -59,7 +58,11 @@ export class Searches {
   }
 
   /** The files that contain every needle, and not merely as part of a longer word. The first search reads all files. */
-  find(scope: SearchScope, given: readonly string[], filter?: TextFilter): string[] {
+  find(
+    scope: SearchScope,
+    given: readonly string[],
+    filter?: TextFact<boolean> & { readonly words?: string },
+  ): string[] {
     const needles = [...given, ...(filter?.words?.split(' ') ?? [])];
     const id = `<search> ${scope.id}\n${filter?.id ?? ''}\n${needles.join('\n')}`;
     markRead(id);
@@ -94,7 +97,7 @@ export class Searches {
       if (search.omitted?.has(path)) continue;
       const wasFound = search.paths.includes(path);
       if (!search.untested.includes(path) && (isListed && this.matches(path, search)) === wasFound) continue;
-      // Only the next request knows the scope, and a filter of which only the id is left.
+      // Only the next request knows the scope, and the filter if it is no defined fact.
       const others = (paths: readonly string[]): string[] => paths.filter((each) => each !== path);
       this.searches.set(id, {
         ...search,

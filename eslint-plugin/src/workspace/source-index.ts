@@ -17,10 +17,15 @@ import { Searches } from './searches.js';
 import { defineFact, findFact, type TextFact } from './text-facts.js';
 import { hashWords } from './words.js';
 
-/** A further condition of a search. It is tested once per file, whatever the search. */
-export interface TextFilter extends TextFact<boolean> {
+/**
+ * A further condition of a search. Equal ids must mean equal tests. One object is tested once per file, whatever the search.
+ * Make it by `matching`, `defineFact` or `defineFacts`: a later process cannot test any other, and takes each edit of a candidate for a new result.
+ */
+export interface TextFilter {
+  readonly id: string;
   /** Words that each passing file has. The index rules out the others, which are then not read. */
   readonly words?: string;
+  readonly test: (text: string) => boolean;
 }
 
 const SPECIFIERS = defineFact('specifiers', (text, path) => (isScript(path) ? listSpecifiers(text) : []));
@@ -43,6 +48,7 @@ export class SourceIndex {
   private readonly facts = new Map<string, Facts>();
   /** Resolved, so they also depend on which files exist. */
   private readonly imports = new Map<string, Remembered<readonly string[]>>();
+  private readonly passed = new WeakMap<TextFact<unknown>, WeakMap<Facts, boolean>>();
   private readonly exportedNames: Cache<ReadonlySet<string> | null>;
   private readonly passedOn: Cache<ReadonlySet<string>>;
 
@@ -136,9 +142,9 @@ export class SourceIndex {
     return this.peek(path, id) as Value;
   }
 
-  /** A filter's answer for one file. */
+  /** A filter's answer for one file. The caller comes to depend on the whole file, unless the filter is a defined fact. */
   passes(path: string, filter: TextFilter): boolean {
-    markRead(inputOfFact(path, filter.id));
+    markRead(findFact(filter.id) === filter ? inputOfFact(path, filter.id) : path);
     return this.testFilter(path, filter);
   }
 
@@ -168,19 +174,26 @@ export class SourceIndex {
   }
 
   private peek(path: string, id: string): unknown {
-    const facts = getOrInsert(this.facts, path, () => new Map());
+    const facts = this.factsOf(path);
     if (!facts.has(id))
       facts.set(
         id,
         id.startsWith(MENTIONS)
           ? this.searches.hasWords(path, hashWords(id.slice(MENTIONS.length)))
-          : findFact(id)?.test(textOf(this.store.peek(path)) ?? '', path),
+          : findFact(id)?.test(this.peekText(path), path),
       );
     return facts.get(id);
   }
 
   private testFilter(path: string, filter: TextFact<unknown>): boolean {
-    return !!(filter.ignoresText ? filter.test('', path) : this.peek(path, filter.id));
+    if (filter.ignoresText) return !!filter.test('', path);
+    if (findFact(filter.id) === filter) return !!this.peek(path, filter.id);
+    const results = getOrInsert(this.passed, filter, () => new WeakMap());
+    return getOrInsert(results, this.factsOf(path), () => !!filter.test(this.peekText(path), path));
+  }
+
+  private factsOf(path: string): Facts {
+    return getOrInsert(this.facts, path, () => new Map());
   }
 
   private follow(path: string, specifiers: TextFact<string[]>): Set<string> {
@@ -202,5 +215,9 @@ export class SourceIndex {
 
   private resolveAll(from: string, specifiers: readonly string[]): string[] {
     return [...new Set(specifiers.flatMap((specifier) => this.resolver.resolve(from, specifier) ?? []))];
+  }
+
+  private peekText(path: string): string {
+    return textOf(this.store.peek(path)) ?? '';
   }
 }

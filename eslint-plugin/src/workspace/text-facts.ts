@@ -4,13 +4,13 @@
  */
 export interface TextFact<Value> {
   readonly id: string;
-  /** Only `defineFact` sets it, so that no other object passes for a fact. */
-  readonly isDefined: true;
   /** Returns plain data. */
   readonly test: (text: string, path: string) => Value;
   /** If true, the file is not read for the test. */
   readonly ignoresText?: boolean;
 }
+
+type Test = TextFact<unknown>['test'];
 
 const facts = new Map<string, TextFact<unknown>>();
 const families = new Map<string, (...values: string[]) => TextFact<unknown>>();
@@ -19,20 +19,23 @@ const families = new Map<string, (...values: string[]) => TextFact<unknown>>();
 const SEPARATOR = '\u0001';
 
 /** Call it at the top level of a module. */
-export function defineFact<Value>(id: string, test: TextFact<Value>['test']): TextFact<Value> {
-  const fact = { id, isDefined: true, test } as const;
+export function defineFact<Given extends Test>(
+  id: string,
+  test: Given,
+): { readonly id: string; readonly test: Given } {
+  const fact = { id, test };
   facts.set(id, fact);
   return fact;
 }
 
 /** Defines one fact for each list of values, such as the name that a filter looks for. Call it at the top level of a module. */
-export function defineFacts<Values extends string[], Value>(
+export function defineFacts<Values extends string[], Given extends Test>(
   name: string,
-  createTest: (...values: Values) => TextFact<Value>['test'],
-): (...values: Values) => TextFact<Value> {
-  const factOf = (...values: Values): TextFact<Value> => {
+  createTest: (...values: Values) => Given,
+): (...values: Values) => { readonly id: string; readonly test: Given } {
+  const factOf = (...values: Values): { readonly id: string; readonly test: Given } => {
     const id = name + SEPARATOR + JSON.stringify(values);
-    return (facts.get(id) as TextFact<Value> | undefined) ?? defineFact(id, createTest(...values));
+    return (facts.get(id) as ReturnType<typeof factOf> | undefined) ?? defineFact(id, createTest(...values));
   };
   families.set(name, (...values) => factOf(...(values as Values)));
   return factOf;
@@ -44,12 +47,15 @@ const matches = defineFacts('matches', (source: string, flags: string) => {
 });
 
 /** The fact that a file matches a pattern, which must have no state. */
-export const matching = ({ source, flags }: RegExp): TextFact<boolean> => matches(source, flags);
+export const matching = ({ source, flags }: RegExp): ReturnType<typeof matches> => matches(source, flags);
 
 /** A filter on the path alone. Unlike a list of all files, its search is not changed by every new file. */
-export const definePathFilter = (id: string, test: (path: string) => boolean): TextFact<boolean> =>
+export const definePathFilter = (
+  id: string,
+  test: (path: string) => boolean,
+): { readonly id: string; readonly test: (text: string) => boolean } =>
   Object.assign(
-    defineFact(id, (_, path) => test(path)),
+    defineFact(id, (_: string, path?: string) => test(path ?? '')),
     { ignoresText: true },
   );
 

@@ -58,7 +58,10 @@ export class FileSelection implements Files {
   }
 
   search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
-    return [...askSearch(this.model, from, filter?.id ?? '', ...needles)];
+    // The previews are a bundle of their own, so their filters are not among the facts of this one.
+    return filter && findFact(filter.id) !== filter
+      ? this.searchAnew(from, needles, filter)
+      : [...askSearch(this.model, from, filter?.id ?? '', ...needles)];
   }
 
   searchAnew(from: string, needles: readonly string[], filter?: TextFilter): string[] {
