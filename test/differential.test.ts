@@ -27,6 +27,7 @@ test.each([
   [SECTION, "'EX', 45", "'PX', 1", 'unusable'],
   [SECTION, '  try {', '  for (;;) try {} catch {} try {', 'unusable'],
   [SECTION, '  try {', '  redis.get(); try {', 'unusable'],
+  [SECTION, '  try {', '  await redis.watch(lockKey); try {', 'unusable'],
   // ioredis takes a function in the last place for a callback, and throws that function's error from a timer.
   [SECTION, '1, lockKey, token', '1, lockKey, token, () => missing()', 'unusable'],
   [SECTION, "'NX')", "'NX', (error, reply) => reply.length)", 'right'],

@@ -6,6 +6,8 @@ import type { Redis } from 'ioredis';
 
 export type Command = readonly [name: string, ...args: (string | Buffer)[]];
 
+const TRANSACTION_COMMANDS = new Set(['discard', 'exec', 'multi', 'watch']);
+
 /** A key with a shorter TTL could expire before the script has seen it. */
 const MIN_TTL_MS = 500;
 /** 1 January 2200. */
@@ -55,11 +57,13 @@ export class Store {
 
   /** Returns the error or the reply of the command. */
   async execute([name, ...args]: Command): Promise<[Error | null, unknown]> {
+    // Such a command would be answered by the transaction around it.
+    if (TRANSACTION_COMMANDS.has(name.toLowerCase())) return [new Error(`The oracle has no ${name}`), null];
     const transaction = this.#redis.multi().call(name, args).eval(INSPECT_AND_FREEZE, 0);
     try {
       const [result, inspection] = (await transaction.exec()) ?? [];
       if (!result || !inspection?.[1])
-        throw new Error('Redis could not be inspected', { cause: inspection?.[0] });
+        throw new Error(`Redis could not be inspected after ${name}`, { cause: inspection?.[0] });
       this.#record(inspection[1] as Inspection);
       return result;
     } catch (error) {
