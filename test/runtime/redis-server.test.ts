@@ -5,13 +5,13 @@ import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import { startRedisServer } from '../../runtime/src/testing/redis-server.js';
 
-/** On its first run, this lets a rival server take the port, and starts only after the rival has been sent a PING. */
+/** On its first run, this lets a rival server take the port, and starts only after the rival has answered and been asked again. */
 const LOSES_ITS_PORT = `#!/bin/sh
 cd "$(dirname "$0")"
 if [ ! -e rival.pid ]; then
-  redis-server --port "$2" --bind 127.0.0.1 --save '' >rival.log 2>&1 &
+  redis-server --port "$2" --bind 127.0.0.1 --save '' --loglevel verbose >rival.log 2>&1 &
   echo $! >rival.pid
-  until redis-cli -h 127.0.0.1 -p "$2" info commandstats 2>&1 | grep -q cmdstat_ping; do sleep 0.05; done
+  until [ "$(grep -sc Accepted rival.log)" -ge 2 ] 2>/dev/null; do sleep 0.05; done
 fi
 exec redis-server "$@"
 `;
