@@ -11,6 +11,21 @@ export async function releaseLock(key: string, token: string) {
   ${body}
 }`;
 
+/** A holder that ignores the result of its release. */
+const request = ({ before = '', work = '' }): string => `import { redis } from './redis';
+const UNLOCK = ${COMPARE_AND_DELETE};
+export async function rebuild(id: string) {
+  const token = crypto.randomUUID();
+  ${before}
+  if (!(await redis.set(\`lock:\${id}\`, token, 'PX', 9000, 'NX'))) return;
+  try {
+    await render(id);
+    ${work}
+  } finally {
+    await redis.eval(UNLOCK, 1, \`lock:\${id}\`, token);
+  }
+}`;
+
 tester.run('no-unchecked-release', ruleNamed('no-unchecked-release'), {
   valid: [
     { name: 'returned', code: release('return redis.eval(UNLOCK, 1, key, token);') },
@@ -50,8 +65,25 @@ export async function clearCode(phone: string, code: string) {
       name: 'queued in a pipeline',
       code: release('const p = redis.pipeline();\n  p.eval(UNLOCK, 1, key, token);\n  return p.exec();'),
     },
+    {
+      name: 'a sweep of the keys that an owner may still hold',
+      code: `import { redis } from './redis';
+const UNLOCK = ${COMPARE_AND_DELETE};
+export async function releaseLocksOf(owner: string) {
+  for (const key of await redis.keys('lock:*')) await redis.eval(UNLOCK, 1, key, owner);
+}`,
+    },
   ],
   invalid: [
+    ...Object.entries({
+      'KEYS in the work': { work: "report(await redis.keys('page:*'));" },
+      'SCAN in the work': { work: "report(await redis.scan(0, 'MATCH', 'page:*'));" },
+      'KEYS before the acquire': { before: "report(await redis.keys('lock:*'));" },
+    }).map(([name, parts]) => ({
+      name,
+      code: request(parts),
+      errors: [{ ...unchecked(11)[0], suggestions: 1 }],
+    })),
     {
       name: 'a statement',
       code: release('await redis.eval(UNLOCK, 1, key, token);'),

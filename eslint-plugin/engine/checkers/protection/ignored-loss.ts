@@ -10,7 +10,6 @@ import {
   comparesToken,
   countOccurrences,
   hasEffect,
-  isAfterScan,
   isPartOfAcquire,
   readsKey,
   stepIndexOf,
@@ -35,7 +34,13 @@ import { findUnreadGuard } from '../guesses/reply.js';
 import { completeWitness } from '../guesses/runs.js';
 import { followCalls } from '../section/replays.js';
 import { locateEvent } from '../section/section.js';
-import { backsOut, isBestEffort, isReleasedWithoutWork, startsCooldown } from './inconsequential-loss.js';
+import {
+  backsOut,
+  isBestEffort,
+  isReleasedWithoutWork,
+  isSweep,
+  startsCooldown,
+} from './inconsequential-loss.js';
 
 export function checkIgnoredLoss(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;
@@ -172,7 +177,7 @@ const isHookOfUnreadCode = ({ fn, site, repeat, background }: Activation): boole
 /** After failed work, or none, a loss has no consequence. Nor has it for a sweep of all keys that an owner may still hold. */
 const needsResult = (release: Command, { baselineTrace, keyState, skips, traces }: KeyContext): boolean =>
   !skips.has('uncheckedRelease') &&
-  !isAfterScan(release, baselineTrace) &&
+  !isSweep(baselineTrace, keyState, release) &&
   !baselineTrace.plan.failingCall &&
   !isReleasedWithoutWork(baselineTrace, keyState, release) &&
   !backsOut(baselineTrace, keyState, release) &&

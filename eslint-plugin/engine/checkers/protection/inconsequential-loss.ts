@@ -5,7 +5,9 @@ import { isInCatch } from '../../classify/success-path.js';
 import { catchAround } from '../../explore/failures.js';
 import {
   callStack,
+  entryOf,
   hasEffect,
+  isAfterScan,
   stepIndexOf,
   type KeyContext,
   type KeyUse,
@@ -37,6 +39,11 @@ export function isReleasedWithoutWork(trace: Trace, { acquire }: KeyState, relea
   const between = trace.events.slice(acquire.eventIndex + 1, release.eventIndex);
   return stepIndexOf(trace, acquire) === stepIndexOf(trace, release) && !between.some(isWork);
 }
+
+/** True if another request than the holder searches for the keys that an owner may still hold. The holder's own search is work. */
+export const isSweep = (trace: Trace, keyState: KeyState, release: Command): boolean =>
+  (isAcquiredElsewhere(keyState) || entryOf(keyState.acquire) !== entryOf(release)) &&
+  isAfterScan(release, trace);
 
 /** The innermost call that sends both the acquire and a later command. Null if this run has not acquired the key. */
 const findRequest = (keyState: KeyState, command: Command): ReturnType<typeof commonCall> | null =>
