@@ -13,7 +13,7 @@ export const REQUESTS = [
   { name: 'C', asksMs: 11_000, doneMs: END_MS },
 ];
 
-/* eslint-disable lockproof/no-blind-release, lockproof/no-unchecked-acquire, lockproof/require-unique-token -- this is the race that the picture shows */
+/* eslint-disable lockproof/no-blind-release, lockproof/no-unchecked-acquire -- this is the race that the picture shows */
 /** The lock as most people write it first. */
 export const handWritten = {
   async acquire(redis) {
