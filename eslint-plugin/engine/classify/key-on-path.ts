@@ -34,13 +34,12 @@ export function commandsOn({ keyState, uses }: Pick<KeyOnPath, 'keyState' | 'use
   return [keyState.acquire, ...uses.map(({ command }) => command)];
 }
 
-/** The acquisitions on the explored paths that may use a key's pattern. By default, those that have this pattern. */
-export const listAcquisitions = (
-  { traces, keyState: { pattern } }: KeyOnPath,
-  isWanted = (held: KeyState): boolean => held.pattern === pattern,
-): KeyOnPath[] =>
+/** The acquisitions on the explored paths that have a key's pattern. */
+export const listAcquisitions = ({ traces, keyState: { pattern } }: KeyOnPath): KeyOnPath[] =>
   tracesWithKey(traces, pattern).flatMap((trace) =>
-    trace.server.acquired.filter(isWanted).map((held) => keyOnPath(trace, held, traces)),
+    trace.server.acquired
+      .filter((held) => held.pattern === pattern)
+      .map((held) => keyOnPath(trace, held, traces)),
   );
 
 /** The run in which the key expires just before a command, and B acquires it. */

@@ -15,6 +15,7 @@ import {
 } from '../explore/key-context.js';
 import { callerNames, isCalledLockKey, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
+import { settledResult } from '../explore/reply-flow.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, isClock, leavesOf, type Value } from '../interpreter/values.js';
@@ -29,14 +30,7 @@ import { replayExpiry } from './key-on-path.js';
 import { hasLockingCaller } from './names.js';
 import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from './stored-value.js';
 import { tracesWithKey } from './trace-index.js';
-import {
-  commandsOfStep,
-  commandsWith,
-  listTestsOf,
-  passesToCall,
-  settledResult,
-  stepOf,
-} from './trace-queries.js';
+import { commandsOfStep, commandsWith, listTestsOf, passesToCall, stepOf } from './trace-queries.js';
 
 /** True if the stored value is read back and passed to other code, like a price or a ticket. */
 export function isValueUsed({ baselineTrace, uses, keyState }: Facts): boolean {

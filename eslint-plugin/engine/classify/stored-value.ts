@@ -5,6 +5,7 @@ import type { Trace } from '../explore/trace.js';
 import {
   derivesFrom,
   hasFresh,
+  isCallResult,
   isClock,
   leavesOf,
   somePart,
@@ -39,8 +40,6 @@ export const inputsOf = (value: Value): readonly Value[] | null =>
 /** Tests a value and all that it is spelt from. It follows templates, operators and properties, but not calls. */
 export const isSpeltFrom = (value: Value, test: (part: Value) => boolean): boolean =>
   somePart(value, test, (part) => (isCallResult(part) ? null : inputsOf(part)));
-
-export const isCallResult = (value: Value): boolean => value.kind === 'unknown' && value.origin === 'result';
 
 /** True for the JSON text of an object. */
 export const isRecord = (value: Value): boolean =>

@@ -1,5 +1,5 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
-import { callStack, hasSameCalls } from '../explore/key-context.js';
+import { callStack, hasSameCalls, listSites } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
@@ -108,12 +108,6 @@ const listAwaited = (work: readonly TraceEvent[]): Node[] => [
   ...new Set(work.flatMap(({ site }) => (site.parent?.type === 'AwaitExpression' ? site : []))),
 ];
 
-/** The place of an event, and of each call that led to it. */
-const listSites = (event: TraceEvent): Node[] => [
-  event.site,
-  ...callStack(event.scope).flatMap(({ site }) => site ?? []),
-];
-
 /** For each successful path that leaves the key set, the work that it does. */
 function workOnKeepingPaths(facts: Facts): TraceEvent[][] {
   const { acquire, pattern } = facts.keyState;
@@ -169,10 +163,12 @@ function dependsOnOutcome(
   const [first] = work;
   // A named lock may look something up, and do most of its work and its release under `if (found)`.
   const holdsWork = (node: Node): boolean => {
-    const inside = work.filter((event) => listSites(event).some((site) => contains(node, site)));
+    const inside = work.filter((event) =>
+      listSites(event.site, event.scope).some((site) => contains(node, site)),
+    );
     return names.lockKey && 2 * listAwaited(inside).length > listAwaited(work).length;
   };
-  const workSites = first ? listSites(first) : [];
+  const workSites = first ? listSites(first.site, first.scope) : [];
   return release.callStack.some((call) =>
     ancestorsOf(call).some(
       (node) =>

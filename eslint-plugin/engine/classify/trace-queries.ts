@@ -75,10 +75,3 @@ export function listUnreached(traces: readonly Trace[], calls: readonly Node[]):
   const paths = traces.map((trace) => ({ trace }));
   return unreachedBy(paths, calls);
 }
-
-/** The value that a call returned, or that its promise settled with; undefined if it threw. */
-export function settledResult(call: Activation | undefined): Value | undefined {
-  let result = call?.result;
-  while (result?.kind === 'promise' && result.state !== 'pending') result = result.value;
-  return result;
-}

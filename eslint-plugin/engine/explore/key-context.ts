@@ -170,6 +170,12 @@ export function callStack({ activation }: Pick<Command, 'activation'>): Activati
   return calls;
 }
 
+/** A place, and each active call that led to it. */
+export const listSites = (site: Node, inner: Pick<Command, 'activation'>): Node[] => [
+  site,
+  ...callStack(inner).flatMap((call) => call.site ?? []),
+];
+
 /** True if the same calls have led to two commands, in one run or in two. */
 export const hasSameCalls = (a: Command, b: Command): boolean =>
   a.callStack.length === b.callStack.length &&
@@ -231,13 +237,6 @@ export function countOccurrences<Thing>(ids: readonly Thing[]): Map<Thing, numbe
   const times = new Map<Thing, number>();
   for (const id of ids) times.set(id, (times.get(id) ?? 0) + 1);
   return times;
-}
-
-/** As `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item]);
-  return groups;
 }
 
 export const valueArgument = ({ args, name }: Command): Value | undefined =>

@@ -5,13 +5,20 @@ import type { Command } from '../models/redis/server.js';
 import { calledName, type Node } from '../syntax.js';
 import type { Trace } from './trace.js';
 
-/** The settled result of a call. That of a `finally` callback is discarded. */
-function resultOf({ fn, site, result }: Activation): string | undefined {
+/** The value that a call returned, or that its promise settled with; undefined if it threw. */
+export function settledResult(call: Activation | undefined): Value | undefined {
+  let result = call?.result;
+  while (result?.kind === 'promise' && result.state !== 'pending') result = result.value;
+  return result;
+}
+
+/** Identifies the result of a call. That of a `finally` callback is discarded. */
+function idOfResult(call: Activation): string | undefined {
+  const { fn, site } = call;
   if (site?.type === 'CallExpression' && calledName(site) === 'finally' && site.arguments[0] === fn)
     return '';
-  let returned = result;
-  while (returned?.kind === 'promise' && returned.state !== 'pending') returned = returned.value;
-  return returned && fingerprint(returned);
+  const result = settledResult(call);
+  return result && fingerprint(result);
 }
 
 /**
@@ -21,7 +28,7 @@ function resultOf({ fn, site, result }: Activation): string | undefined {
 export function callsReturningReply(succeeded: Command, refused: Command): Activation[] {
   const calls: Activation[] = [];
   let [a, b]: [Activation, Activation] = [succeeded.activation, refused.activation];
-  while (a.caller && b.caller && a.site && resultOf(a) !== resultOf(b)) {
+  while (a.caller && b.caller && a.site && idOfResult(a) !== idOfResult(b)) {
     calls.push(a);
     [a, b] = [a.caller, b.caller];
   }

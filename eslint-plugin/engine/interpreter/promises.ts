@@ -3,7 +3,7 @@ import { catchThrown, Stopped, Thrown, Yielded, type Flow } from './flow.js';
 import { bodyBehind } from './generators.js';
 import { TOO_DEEP, type Run } from './run.js';
 import type { Activation } from './scope.js';
-import { UNDEFINED, type Promised, type Value } from './values.js';
+import { isCallResult, UNDEFINED, type Promised, type Value } from './values.js';
 
 export const pending = (id: string): Promised => ({
   kind: 'promise',
@@ -22,9 +22,6 @@ export const rejected = (id: string, reason: Value): Promised => ({
   value: reason,
 });
 
-/** The result of an external call may be a slow promise. */
-const isExternalResult = (value: Value): boolean => value.kind === 'unknown' && value.origin === 'result';
-
 export function reject(run: Run, promise: Promised, reason: Value): void {
   settle(run, promise, 'rejected', reason);
 }
@@ -42,7 +39,7 @@ const adopting = new WeakSet<Promised>();
 /** As `resolve` does: a promise is followed, any other value fulfils. */
 export function resolve(run: Run, promise: Promised, value: Value): void {
   if (promise.state !== 'pending' || adopting.has(promise)) return;
-  if (value.kind !== 'promise' && !isExternalResult(value)) {
+  if (value.kind !== 'promise' && !isCallResult(value)) {
     settle(run, promise, 'fulfilled', value);
     return;
   }
@@ -74,13 +71,13 @@ export function whenReady(
 ): void {
   if (value.kind !== 'promise') {
     const action = (): void => {
-      if (isExternalResult(value)) run.markSettled(value);
+      if (isCallResult(value)) run.markSettled(value);
       resume('fulfilled', value);
     };
     // Work that a singleton's constructor started completes only if the request waits for it.
-    if (isExternalResult(value) && run.starting) run.scheduler.whenIdle(action);
+    if (isCallResult(value) && run.starting) run.scheduler.whenIdle(action);
     else if (value.id === run.steering.stalledCall) run.scheduler.afterTimers(action);
-    else if (isExternalResult(value)) run.scheduler.afterWork(action);
+    else if (isCallResult(value)) run.scheduler.afterWork(action);
     else run.scheduler.enqueue(action);
     return;
   }

@@ -324,5 +324,8 @@ export const computedBy = (call: string, name: string, from: readonly Value[]): 
   unknown(boundedId(call), 'computed', { name, from });
 
 /** True for a reading of the clock. */
+/** True for the result of a call that was not read. It may be a slow promise. */
+export const isCallResult = (value: Value): boolean => value.kind === 'unknown' && value.origin === 'result';
+
 export const isClock = (value: Value): value is Fresh & { source: 'clock' } =>
   value.kind === 'fresh' && value.source === 'clock';

@@ -3,7 +3,7 @@ import type { Section } from '../checkers/section/section.js';
 import { expressionAt, sectionOf } from '../checkers/section/traced-work.js';
 import { isSettled } from '../classify/trace-queries.js';
 import { runContended } from '../explore/contended-run.js';
-import { callStack } from '../explore/key-context.js';
+import { listSites } from '../explore/key-context.js';
 import { runSteps } from '../explore/steps.js';
 import { startRun, type Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
@@ -42,7 +42,9 @@ export function findRenewalFault(
   if (unheld) return { kind: 'renewsWhenRefused', site: unheld.site };
   const firstEvents = new Map<Node, number>();
   for (const [index, event] of fixed.events.entries())
-    for (const site of section.start < index && index < section.end ? listSites(event) : [])
+    for (const site of section.start < index && index < section.end
+      ? listSites(expressionAt(event.site), event.scope)
+      : [])
       if (isChecked(site) && !firstEvents.has(site)) firstEvents.set(site, index);
   const [site] =
     [...firstEvents].slice(0, MAX_LOSSES).find(([, index]) => happensAfterLoss(section, index)) ?? [];
@@ -66,11 +68,6 @@ function mayEndBeforeKept({ baselineTrace: { run, events, commands }, keyState, 
   );
   return waits || events.slice(start + 1, kept.eventIndex).some(isSettled);
 }
-
-const listSites = ({ site, scope }: TraceEvent): Node[] => [
-  expressionAt(site),
-  ...callStack(scope).flatMap((call) => call.site ?? []),
-];
 
 /** Gives the lock to another request during the holder's last wait before an event, and tells whether the event still happens. */
 function happensAfterLoss({ baselineTrace, keyState }: Section, index: number): boolean {

@@ -1,8 +1,8 @@
 /** Reports a handler that turns a Redis error at the acquire into the result of a successful one. */
-import { settledResult } from '../../classify/trace-queries.js';
 import { listGuardedCalls } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
 import { callStack, type LockContext } from '../../explore/key-context.js';
+import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
 import { fingerprint } from '../../interpreter/values.js';
 import type { Command } from '../../models/redis/server.js';

@@ -1,11 +1,10 @@
 /** The guesses behind "nothing releases the lock", "nothing stops the timer" and "the release comes too early". */
-import { isCallResult } from '../../classify/stored-value.js';
 import { isSettled } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
 import { callStack, hasSameCalls } from '../../explore/key-context.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
-import { hasFresh, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
+import { hasFresh, isCallResult, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
 import { resultShapeOf } from '../../knowledge/result-wrappers.js';
 import type { Command } from '../../models/redis/server.js';
 import { lastName } from '../../syntax.js';

@@ -1,13 +1,13 @@
 /** "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. */
 import { isSameKey } from '../../classify/later-requests.js';
-import { callStack, triesToRelease } from '../../explore/key-context.js';
+import { callStack, listSites, triesToRelease } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import { restsOn, type Guess, type Value } from '../../interpreter/values.js';
 import { returnsNormally } from '../../knowledge/logging.js';
 import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
 import { isDiscarded } from '../section/promise-use.js';
-import { locateEvent, type Located } from '../section/section.js';
+import type { Located } from '../section/section.js';
 import { listBranchesOn, listInformed, type Runs } from './runs.js';
 
 export function findUnreadGuard(runs: Runs): Guess | undefined {
@@ -109,8 +109,8 @@ const onlyValidates = ({ kind, site }: Guess, { events }: Trace): boolean =>
 function wouldSkipOffence(guess: Guess, { faulted: { events }, offence }: Runs): boolean {
   if (guess.kind === 'relay') return true;
   const event = events[offence];
-  const offending = event ? listSites(locateEvent(event)) : [];
-  return !listSites(guess)
+  const offending = event ? listSites(event.site, event.scope) : [];
+  return !listSites(guess.site, guess)
     .flatMap(ancestorsOf)
     .flatMap(listClausesAfter)
     .some((clause) => offending.some((site) => contains(clause, site)));
@@ -122,11 +122,6 @@ function listClausesAfter(part: Node): Node[] {
   if (parent?.type !== 'TryStatement' || part === parent.finalizer) return [];
   return [parent.handler, parent.finalizer].flatMap((clause) => (clause && clause !== part ? clause : []));
 }
-
-const listSites = (inner: Located): Node[] => [
-  inner.site,
-  ...callStack(inner).flatMap(({ site }) => site ?? []),
-];
 
 /** True for a call that ends a branch or a function. A function that was followed for this question may leave the `throw` to another one. */
 function standsForThrow(guess: Guess, { plan }: Trace): boolean {

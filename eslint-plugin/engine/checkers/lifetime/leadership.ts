@@ -1,11 +1,11 @@
 /** Recognises a leadership: a process keeps its key beyond the call that acquires it, and renews it by itself. */
 import { isHeartbeat } from '../../classify/behaviour.js';
 import { mutationsOf, type KeyOnPath } from '../../classify/key-on-path.js';
-import { inputsOf, isCallResult } from '../../classify/stored-value.js';
+import { inputsOf } from '../../classify/stored-value.js';
 import { entryCallOf } from '../../classify/trace-queries.js';
 import { callStack, hasEffect } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
-import { somePart, type Value } from '../../interpreter/values.js';
+import { isCallResult, somePart, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';

@@ -1,5 +1,5 @@
 /** Reports two locks that one path acquires as X, Y and another as Y, X. Each request then holds what the other needs. */
-import { groupBy } from '../../explore/key-context.js';
+import { groupBy } from '../../groups.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
 import { lastName } from '../../syntax.js';

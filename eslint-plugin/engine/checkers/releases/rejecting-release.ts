@@ -1,7 +1,8 @@
 /** Reports a release whose error replaces the work's result. Libraries such as redlock reject if the lock is gone; any release may fail. */
-import { commandsOfStep, settledResult } from '../../classify/trace-queries.js';
+import { commandsOfStep } from '../../classify/trace-queries.js';
 import { catchAround } from '../../explore/failures.js';
 import { callStack, type LockContext } from '../../explore/key-context.js';
+import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, type Value } from '../../interpreter/values.js';

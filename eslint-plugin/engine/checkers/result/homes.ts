@@ -1,8 +1,9 @@
 /** Finds the place in a helper at which a fault lies, where the run shows that its caller has done nothing wrong. */
 import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
-import { failsToDelete, settledResult } from '../../classify/trace-queries.js';
+import { failsToDelete } from '../../classify/trace-queries.js';
 import { callStack, comparesToken } from '../../explore/key-context.js';
+import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import { derivesFrom, truth, type Value } from '../../interpreter/values.js';

@@ -1,8 +1,9 @@
 /** Finds the call in the analysed file that is responsible for a lock's value. */
 import { listVariableParts } from '../../classify/stored-value.js';
 import { argumentsOf } from '../../explore/arguments.js';
-import { callStack, groupBy, type Report } from '../../explore/key-context.js';
+import { callStack, type Report } from '../../explore/key-context.js';
 import { blameSite, localSite } from '../../explore/sites.js';
+import { groupBy } from '../../groups.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { isRawMethod } from '../../knowledge/command-aliases.js';
 import type { KeyState } from '../../models/redis/server.js';

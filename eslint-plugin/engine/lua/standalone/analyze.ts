@@ -1,4 +1,5 @@
 /** Analyses a script without its caller: explores its paths, and finds the changes that no ownership check guards. */
+import { groupBy } from '../../groups.js';
 import { ignoreThrown } from '../../interpreter/flow.js';
 import { unknown } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
@@ -61,7 +62,7 @@ export const analyzeScript = memoizeByName((text): ScriptAnalysis => {
   const notes = notesOnKeys(parse.comments);
   const effects: ScriptEffect[] = [];
   const acquisitions: ScriptAnalysis['acquisitions'][number][] = [];
-  for (const group of groupById(mutations)) {
+  for (const group of groupBy(mutations, ({ id }) => id).values()) {
     const [first] = group;
     const { id, command, range, variable } = first;
     const has = (wanted: Mutation['mode']): boolean => group.some(({ mode }) => mode === wanted);
@@ -93,13 +94,6 @@ export const analyzeScript = memoizeByName((text): ScriptAnalysis => {
 }, MAX_CACHED_SCRIPTS);
 
 const isWrite = ({ command }: Mutation): boolean => commandSpec(command.toLowerCase())?.kind === 'write';
-
-function groupById(mutations: readonly Mutation[]): Iterable<[Mutation, ...Mutation[]]> {
-  const groups = new Map<string, [Mutation, ...Mutation[]]>();
-  for (const mutation of mutations)
-    if (!groups.get(mutation.id)?.push(mutation)) groups.set(mutation.id, [mutation]);
-  return groups.values();
-}
 
 /** Breadth first: the default path, then those with one decision flipped, then two. */
 function explorePaths(chunk: lua.Chunk, text: string): ScriptPath[] {

@@ -39,8 +39,6 @@ export const isWrite = ({ operation }: Query): boolean => operation === 'insert'
 export const methodOf = ({ site, name }: TraceEvent): string =>
   calledName(site) || name.slice(name.lastIndexOf('.') + 1);
 
-export const nameOfReceiver = ({ site }: TraceEvent): string => receiverName(site);
-
 export const queriesOf = once(({ events }: Run): Query[] => {
   const chains: Chain[] = [];
   for (const [index, event] of events.entries()) {
@@ -97,7 +95,7 @@ function describeChain({ calls, event, index }: Chain): Query {
   const methods = calls.map(methodOf).filter((method) => !isBuilder(method));
   const operations = sql ? [operationOfSql(sql)] : methods.map(operationOfMethod);
   if (operations.includes('read') && args.some((arg) => propertyIn(arg, 'lock'))) operations.push('lockRow');
-  const owners = [...namesOf(first.self), nameOfReceiver(first)];
+  const owners = [...namesOf(first.self), receiverName(first.site)];
   const names = sql
     ? [/\b(?:from|into|update)\s+(?:\w+\.)?["`]?(\w+)/i.exec(sql)?.[1] ?? '']
     : [

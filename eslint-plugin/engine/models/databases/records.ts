@@ -2,7 +2,8 @@
 import type { TraceEvent } from '../../interpreter/run.js';
 import { leavesOf, propertyIn, type Value } from '../../interpreter/values.js';
 import { isIdentityNoun, isStateNoun, nounOf, operationOfMethod } from '../../knowledge/orms.js';
-import { methodOf, nameOfReceiver, someInput, type Query } from './queries.js';
+import { receiverName } from '../../syntax.js';
+import { methodOf, someInput, type Query } from './queries.js';
 
 /** Members and methods that lead from a result to its record. */
 const UNWRAPS = /^(?:\d*|item|rows|data|length|rowCount|get|orElse\w*|isPresent|isEmpty|toObject|toJSON)$/;
@@ -44,7 +45,7 @@ export function fieldsUsed(value: Value, query: Query): string[] {
 export const isSameReceiver = (a: Query, b: Query): boolean =>
   a.receiver && b.receiver
     ? a.receiver.id === b.receiver.id
-    : nameOfReceiver(a.event) === nameOfReceiver(b.event);
+    : receiverName(a.event.site) === receiverName(b.event.site);
 
 export const isSameTable = (a: Query, b: Query): boolean =>
   a.nouns.some((noun) => b.nouns.includes(noun)) ||

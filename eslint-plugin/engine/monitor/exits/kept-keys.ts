@@ -2,14 +2,15 @@
 import { takesRefusedSide } from '../../checkers/excludes/opaque-guards.js';
 import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
 import { callsBelow, type Section } from '../../checkers/section/section.js';
-import { isCallResult, listVariableParts } from '../../classify/stored-value.js';
-import { commandsWith, isFlippedIn, listTestsOf, settledResult } from '../../classify/trace-queries.js';
+import { listVariableParts } from '../../classify/stored-value.js';
+import { commandsWith, isFlippedIn, listTestsOf } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
+import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { withoutConversions } from '../../interpreter/operators.js';
-import { concat, isUndefined, leavesOf, truth, type Value } from '../../interpreter/values.js';
+import { concat, isCallResult, isUndefined, leavesOf, truth, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
 import { someInput } from '../../models/databases/queries.js';
 import type { Effect, KeyState } from '../../models/redis/server.js';

@@ -3,7 +3,8 @@ import { isWritingQuery } from '../../checkers/section/traced-work.js';
 import type { Work } from '../../checkers/section/work.js';
 import type { Trace } from '../../explore/trace.js';
 import { isResponseName } from '../../knowledge/writes.js';
-import { nameOfReceiver, queriesOf, type Query } from '../../models/databases/queries.js';
+import { queriesOf, type Query } from '../../models/databases/queries.js';
+import { receiverName } from '../../syntax.js';
 
 export const queryOf = ({ start }: Work, { run }: Trace): Query | undefined =>
   queriesOf(run).find(({ index }) => index === start);
@@ -15,7 +16,7 @@ export function isChange(work: Work, trace: Trace): boolean {
 }
 
 export const isResponse = ({ calls }: Query): boolean =>
-  calls.some((call) => isResponseName(nameOfReceiver(call)) || isResponseName(call.name));
+  calls.some((call) => isResponseName(receiverName(call.site)) || isResponseName(call.name));
 
 /** The same call in another run, or an equal one in another place. */
 export const isAmong = (work: Work, others: readonly Work[]): boolean =>

@@ -2,14 +2,13 @@
 import { promiseUseOf } from '../../checkers/section/promise-use.js';
 import { commonCall } from '../../checkers/section/section.js';
 import type { Work } from '../../checkers/section/work.js';
-import { isCallResult } from '../../classify/stored-value.js';
 import { eventIds } from '../../explore/contended-run.js';
 import { callStack } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { fingerprint, leavesOf, type Value } from '../../interpreter/values.js';
+import { fingerprint, isCallResult, leavesOf, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
 import { someInput } from '../../models/databases/queries.js';

@@ -1,5 +1,5 @@
 /** How a file starts its own functions. */
-import { groupBy } from '../../../explore/key-context.js';
+import { groupBy } from '../../../groups.js';
 import { isIterationName } from '../../../knowledge/concurrency.js';
 import { defineScan } from '../../../scans.js';
 import {

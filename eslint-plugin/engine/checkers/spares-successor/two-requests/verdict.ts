@@ -2,7 +2,6 @@
 import { fileWithPattern } from '../../../classify/acquired-elsewhere.js';
 import { isOfHolder } from '../../../classify/behaviour.js';
 import type { KeyOnPath } from '../../../classify/key-on-path.js';
-import { isCallResult } from '../../../classify/stored-value.js';
 import { commandsWith } from '../../../classify/trace-queries.js';
 import { withLockBudget } from '../../../explore/budget.js';
 import {
@@ -15,7 +14,7 @@ import {
 import { localSite } from '../../../explore/sites.js';
 import { assignmentsTo } from '../../../interpreter/facts.js';
 import type { Activation } from '../../../interpreter/scope.js';
-import { hasFresh, isApproximate, isMadeIn, leavesOf } from '../../../interpreter/values.js';
+import { hasFresh, isApproximate, isCallResult, isMadeIn, leavesOf } from '../../../interpreter/values.js';
 import type { Caveat } from '../../../knowledge/basis.js';
 import { leavesTokenToProgram } from '../../../knowledge/libraries.js';
 import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';

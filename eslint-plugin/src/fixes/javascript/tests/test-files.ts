@@ -2,7 +2,7 @@
 import { moduleNameOf } from '../../../semantic/resolution/references.js';
 import { defineSearch } from '../../../semantic/searches.js';
 import { fileOf, type Sources } from '../../../semantic/sources.js';
-import { addTo } from '../../../support/groups.js';
+import { addTo, closureOf } from '../../../support/groups.js';
 import type { Node } from '../../../support/types.js';
 import { foldersAbove, join } from '../../../workspace/files.js';
 import { jsonAt } from '../../../workspace/json.js';
@@ -97,11 +97,8 @@ export const listTestImporters = defineSearch('test importers', (project, helper
   withImporters(indexTests(project), [helper]),
 );
 
-export function withImporters({ importers }: TestIndex, paths: readonly string[]): string[] {
-  const found = new Set(paths);
-  for (const path of found) for (const importer of importers.get(path) ?? []) found.add(importer);
-  return [...found];
-}
+export const withImporters = ({ importers }: TestIndex, paths: readonly string[]): string[] =>
+  closureOf(paths, (path) => importers.get(path) ?? []);
 
 export const indexTests = defineSearch('test files', (project): TestIndex => {
   const mocking = ['vi', 'jest', 'sinon'].flatMap((word) => project.codeContaining(word, USES_FRAMEWORK));

@@ -9,13 +9,7 @@ import {
   listSightings,
   type RacingRun,
 } from '../../../project/description/racing-runs.js';
-import {
-  chainOf,
-  connect,
-  isAcquire,
-  pairedSitesOf,
-  type Site,
-} from '../../../project/description/sites/index.js';
+import { chainOf, isAcquire, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
 import { leavesLockHeld } from '../../../project/description/sites/requests.js';
 import { findTokenBranch } from '../../../semantic/redis/optional-token.js';
 import { PROJECT } from '../../../semantic/reach.js';
@@ -25,7 +19,7 @@ import type { Node, Span } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type MovedRequest } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import type { SelectedLock } from './selection.js';
-import { getOrInsert } from '../../../support/groups.js';
+import { closureOf, getOrInsert } from '../../../support/groups.js';
 
 /** A request with the run that shows its race, and that verifies its fix. */
 export interface SelectedRequest extends RacingRun {
@@ -76,9 +70,9 @@ function selectRequest(run: RacingRun): SelectedLock | null {
   const acquires = lock.all.filter(isAcquire).flatMap(pairedSitesOf);
   const acquire = acquires.findLast((site) => acquiresThrough(run, site));
   if (!acquire) return null;
-  const sites = connect([acquire], ({ partners }) => partners);
+  const sites = closureOf([acquire], ({ partners }) => partners);
   // A helper that acquires may itself renew, or release after an error.
-  const route = connect(sites, (site) => [...chainOf(site), ...site.partners]);
+  const route = closureOf(sites, (site) => [...chainOf(site), ...site.partners]);
   return {
     ...lock,
     reported: acquire.call,

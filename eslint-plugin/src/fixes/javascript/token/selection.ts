@@ -3,7 +3,6 @@ import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { LockDescription } from '../../../project/description/lock.js';
 import {
   chainOf,
-  connect,
   holdsOnEveryPath,
   isAcquire,
   isPaired,
@@ -31,6 +30,7 @@ import { activationOf, asParameter } from '../../../semantic/syntax/functions.js
 import { placeOf } from '../../../semantic/syntax/place.js';
 import { conditionsAround, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
+import { closureOf } from '../../../support/groups.js';
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { hasTextValue } from '../command/stored-value.js';
@@ -115,7 +115,7 @@ function selectRequests(all: readonly Site[], reported: Node): Site[] {
       targetOf(reported.callee) === activationOf(root.call)) ||
     withCallers(root).some(({ call }) => call === reported);
   const starts = direct.length > 0 ? direct : all.filter(isBehindReported).slice(0, 1);
-  const connected = connect(starts, (root) => {
+  const connected = closureOf(starts, (root) => {
     if (!isPaired(root) && !starts.includes(root)) return [];
     const inFile = all.filter(({ use }) => use.path === root.use.path);
     const neighbours = (root.helper ? inFile : []).filter(

@@ -53,11 +53,8 @@ export const hasPairedCaller = ({ helper }: Site): boolean => !!helper?.callers.
 
 export const isPaired = (site: Site): boolean => pairedSitesOf(site).length > 0;
 
-/** The sites that a relation leads to, with the starts. */
-export const connect = closureOf<Site>;
-
 /** The site and every site that it is reached from. */
-export const withCallers = (site: Site): Site[] => connect([site], ({ helper }) => helper?.callers ?? []);
+export const withCallers = (site: Site): Site[] => closureOf([site], ({ helper }) => helper?.callers ?? []);
 
 /** The acquires among these sites, and every site that they are reached from. */
 export const listAcquiring = (sites: readonly Site[]): Site[] => sites.filter(isAcquire).flatMap(withCallers);

@@ -1,6 +1,6 @@
 /** Matches a release or renewal of one key that returns a promise: who sends it, where it goes, and what a lost lease does. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { connect, isPaired, type Site } from '../../../../project/description/sites/index.js';
+import { isPaired, type Site } from '../../../../project/description/sites/index.js';
 import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
 import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
 import type { Guard } from '../../../../project/description/uses/guard.js';
@@ -10,6 +10,7 @@ import { isErrorHandled, isInvocation } from '../../../../semantic/syntax/functi
 import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
+import { closureOf } from '../../../../support/groups.js';
 import type { CallExpression, Node, Span } from '../../../../support/types.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { stringLiteral } from '../../text/edits.js';
@@ -178,7 +179,7 @@ function replyOf(sender: PlainCommand['sender']): CallFacts['reply'] {
 
 const dependsOnError = ({ keepsRedisErrors }: LockContext, site: Site | undefined): boolean =>
   keepsRedisErrors ||
-  connect(site ? [site] : [], ({ helper, partners }) =>
+  closureOf(site ? [site] : [], ({ helper, partners }) =>
     partners.length > 0 ? [] : (helper?.callers ?? []),
   ).some(({ call }) => isErrorHandled(call));
 

@@ -1,7 +1,6 @@
 /** Follows the commands of a lock up to all callers that have to pass a token once the helpers require one. */
 import { listCalls } from '../../../../project/description/sites/callers.js';
 import {
-  connect,
   hasPairedCaller,
   isAcquire,
   isPaired,
@@ -15,12 +14,13 @@ import { mayBeShutdownHook } from '../../../../project/description/sites/shutdow
 import { rootOf } from '../../../../semantic/syntax/ast.js';
 import { activationOf, asParameter } from '../../../../semantic/syntax/functions.js';
 import { textOf } from '../../../../semantic/sources.js';
+import { closureOf } from '../../../../support/groups.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import type { SelectedLock } from '../selection.js';
 import type { TokenSource } from './match.js';
 import { findTokenInput, readsOwnerParameter } from './required.js';
 
-export const requestOf = (site: Site): Site[] => connect([site], ({ partners }) => partners);
+export const requestOf = (site: Site): Site[] => closureOf([site], ({ partners }) => partners);
 
 /** The acquire of this site's request, if that request is a part of a caller's, and so gets its token from there. */
 export const findNestedAcquire = (site: Site): Site | undefined =>
