@@ -56,6 +56,8 @@ export interface Witness {
   readonly faulted?: Trace;
   /** The index of the event of the faulted run that should not have happened. */
   readonly offence?: number;
+  /** The index of the command whose reply is ignored. Unread code that has run before it knows nothing of that reply. */
+  readonly refusal?: number;
   /** The keys and values of the acquire, each with what the release has in its place. */
   readonly operands?: readonly (readonly [Value, Value])[];
   /** Further facts than those of the violation's kind. */

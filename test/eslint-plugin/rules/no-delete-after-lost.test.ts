@@ -20,8 +20,19 @@ tester.run('no-delete-after-lost', ruleNamed('no-delete-after-lost'), {
       name: 'a DEL in another function',
       code: `${release('  return redis.eval(UNLOCK, 1, key, token);')}\nexport async function dropCache(key: string) { await redis.del(key); }`,
     },
+    {
+      name: 'unread code that gets the reply, and may throw before the DEL',
+      code: release('  expectReleased(await redis.eval(UNLOCK, 1, key, token));\n  await redis.del(key);'),
+    },
   ],
   invalid: [
+    {
+      name: 'unread code that learns of the loss only after the DEL',
+      code: release(
+        '  if (await redis.eval(UNLOCK, 1, key, token)) return;\n  const deleted = await redis.del(key);\n  if (deleted) notify(key);',
+      ),
+      errors: lost(5),
+    },
     {
       name: 'because it answered 0',
       code: release(

@@ -11,12 +11,13 @@ import type { Located } from '../section/section.js';
 import { listBranchesOn, listInformed, type Runs } from './runs.js';
 
 export function findUnreadGuard(runs: Runs): Guess | undefined {
-  const { usual, faulted, offence, lock } = runs;
-  const informed = listInformed(faulted, usual);
+  const { usual, faulted, offence, refusal, lock } = runs;
+  const followsReply = ({ eventIndex }: Guess): boolean => eventIndex > refusal;
+  const informed = listInformed(faulted, usual).filter(followsReply);
   // A call that only the faulted run makes knows of the reply too, as in `if (!isHeld) conflict()` and `isHeld ? ok() : err()`.
-  const exclusive = faulted.run.guesses.filter(
-    (guess) => guess.kind !== 'relay' && usual.run.guesses.every(({ site }) => site !== guess.site),
-  );
+  const exclusive = faulted.run.guesses
+    .filter(followsReply)
+    .filter((guess) => guess.kind !== 'relay' && usual.run.guesses.every(({ site }) => site !== guess.site));
   const decides = (guess: Guess): boolean =>
     listBranchesOn(guess, faulted).some(
       ({ site, eventIndex }) =>

@@ -21,10 +21,11 @@ export function completeWitness(fact: Fact, lock: KeyOnPath, witness: Witness): 
   const {
     usual = lock.baselineTrace,
     faulted = isRefused ? runContended(lock).trace : usual,
+    refusal = -1,
     operands = [],
   } = witness;
   const offence = witness.offence ?? (isRefused ? findFirstChange(lock, usual, faulted) : Infinity);
-  return { lock, usual, faulted, offence, operands };
+  return { lock, usual, faulted, offence, refusal, operands };
 }
 
 /** The index of the first change that a refused request makes just as the holder does. No later guard can undo it. */

@@ -191,7 +191,11 @@ export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock:
     isAcquireName(callerNames(command)[0]);
   if (storesNewToken) report({ defect: 'setWithoutNx', site, faultTrace });
   else if (!hasEffect(use, 'delete')) report({ defect: 'blindRenew', site, faultTrace });
-  else if (refusedRelease) report({ defect: 'deleteAfterLost', site, related: refusedRelease, faultTrace });
+  else if (refusedRelease)
+    report(
+      { defect: 'deleteAfterLost', site, related: refusedRelease, faultTrace },
+      { refusal: refusedRelease.eventIndex, offence: command.eventIndex },
+    );
   else report(describeNonHolder(use, lock) ?? { defect: 'blindDelete', site, faultTrace });
 }
 
