@@ -3,6 +3,9 @@ import { analyze, DefinitionType, type Variable } from '@typescript-eslint/scope
 import { AST_NODE_TYPES, type TSESTree } from '@typescript-eslint/utils';
 import { parse } from 'eslint-plugin-lockproof/project';
 
+/** Above the numbers in names that stay, such as the `v4` that is imported from uuid. */
+const FIRST_NUMBER = 10;
+
 /** Lines stay where they are. */
 export function renameLocals(path: string, text: string, keep: readonly string[]): string {
   const { scopes } = analyze(parse(path, text), { sourceType: 'module', lib: [] });
@@ -14,7 +17,7 @@ export function renameLocals(path: string, text: string, keep: readonly string[]
     const { name, identifiers, references } = variable;
     if (!isLocal(variable) || keep.includes(name) || marked.includes(name)) continue;
     // Equal names stay equal, so that shadowing is kept.
-    const newName = newNames.get(name) ?? `v${newNames.size}`;
+    const newName = newNames.get(name) ?? `v${FIRST_NUMBER + newNames.size}`;
     newNames.set(name, newName);
     for (const node of [...identifiers, ...references.map(({ identifier }) => identifier)])
       edits.set(node.range[0], [node.range[0] + name.length, respell(node, name, newName)]);
