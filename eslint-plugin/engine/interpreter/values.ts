@@ -193,7 +193,11 @@ export const isApproximate = ({ guess }: Value): boolean =>
 
 /** True if the guess has yielded the value, or something that the value was computed from. */
 export const restsOn = (value: Value, guess: Guess): boolean =>
-  somePart(value, (part) => part.guess === guess, inputsOf, 8);
+  somePart(value, (part) => isSameGuess(part.guess, guess), inputsOf, 8);
+
+/** A replay records its guesses anew, but may be given a value of the first run, such as the key that it starts with. */
+const isSameGuess = (a: Guess | undefined, b: Guess): boolean =>
+  a === b || (a?.site === b.site && a.eventIndex === b.eventIndex && a.activation.run !== b.activation.run);
 
 /** True for an argument that an entry received from its unknown caller. */
 export const isParameter = (value: Value | undefined): boolean =>

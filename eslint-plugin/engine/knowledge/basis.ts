@@ -153,6 +153,10 @@ export const BASES = {
       'A run reached its step limit here, so what the request does next is not known',
       '某次运行在这里达到了步数上限，因此无法确定请求之后的行为',
     ),
+    lifetimeNotFollowed: gap(
+      'No run has got from here to the end of the lock, so it is not known whether its request releases it or keeps it',
+      '没有哪次运行从这里走到锁的结束，因此无法确定请求是释放锁还是继续持有',
+    ),
     holderNotFollowed: gap(
       'The project has a caller of this helper that no run has followed through the acquire',
       '项目中有代码调用这个加锁函数，但没有哪次运行跟踪到它加锁',

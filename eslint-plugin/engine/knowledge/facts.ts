@@ -46,6 +46,8 @@ const RESTING_ON = {
   operandsDiffer: ['failedRelease', 'otherKeyReleased', 'otherValueCompared'],
   /** The stored value is what the run has seen being made. */
   valueKnown: ['businessValue', 'fixedValue', 'sharedToken', 'weakToken'],
+  /** The request that acquires also ends the lock. A hold or a leadership would not have these defects. */
+  isSection: ['businessValue', 'uncheckedRelease', 'unrenewedLease'],
   /** The release is sent before the work has ended. */
   releasedEarly: [
     'releaseBeforeCommit',

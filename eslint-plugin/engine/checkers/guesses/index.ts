@@ -10,6 +10,7 @@ import { BASES, type Caveat } from '../../knowledge/basis.js';
 import { listFactsOf, type Fact, type ViolationName } from '../../knowledge/facts.js';
 import type { Node } from '../../syntax.js';
 import { locateEvent, type Located } from '../section/section.js';
+import { findUnseenCourse } from './lifetime.js';
 import { findTimerRecipient, findUnreadReleaser, findUnreadScheduler } from './release.js';
 import { findUnreadGuard, findUnreadOwnerCheck } from './reply.js';
 import { completeWitness, type Runs } from './runs.js';
@@ -33,6 +34,7 @@ const CHECKS: Readonly<Record<Fact, FactCheck>> = {
   timerRuns: { find: findTimerRecipient, caveat: 'handoverNotFollowed', needsWholeRun: false },
   operandsDiffer: { find: findUnreadOperand, caveat: 'operandNotFollowed', needsWholeRun: true },
   valueKnown: { find: findRelayedValue, caveat: 'tokenNotFollowed', needsWholeRun: false },
+  isSection: { find: findUnseenCourse, caveat: 'lifetimeNotFollowed', needsWholeRun: false },
   releasedEarly: { find: findUnreadScheduler, caveat: 'orderNotFollowed', needsWholeRun: true },
 };
 

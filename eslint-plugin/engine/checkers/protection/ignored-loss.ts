@@ -22,7 +22,7 @@ import { localSite } from '../../explore/sites.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { Activation } from '../../interpreter/scope.js';
-import { isClock, leavesOf, somePart, type Value } from '../../interpreter/values.js';
+import { isClock, leavesOf, somePart, type Instance, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
 import { someInput } from '../../models/databases/queries.js';
@@ -104,7 +104,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     if (
       mayStopWork(command, baselineTrace) ||
       mayStopWork(refused, lost) ||
-      (renews && reactsOnOtherBranch(lost, command, lock)) ||
+      (renews && (reactsOnOtherBranch(lost, command, lock) || notesLossInModule(lost, lock))) ||
       (!renews && isWordCompared(command, baselineTrace))
     )
       lock.restOn('lossHandled', localSite(command));
@@ -132,6 +132,24 @@ function reactsOnOtherBranch(lost: Trace, renewal: Command, lock: KeyContext): b
   );
   return (
     !!test && !context.hasThreads && reactsToLoss(lock.replay(flipBranch(lost.plan, test)), renewal, lock)
+  );
+}
+
+/** True for a leader's `state.isLeader = await renew()`. A write to a module's object is no event, but the leader's other timers see it. */
+function notesLossInModule(lost: Trace, { baselineTrace, lifetime }: KeyContext): boolean {
+  const listObjects = ({ run }: Trace): Instance[] =>
+    [...run.modules.values()]
+      .flatMap(({ scope }) => [...scope.names.values()])
+      .filter((value) => value.kind === 'object');
+  const differs = (own: Instance, other: Instance): boolean =>
+    [...own.properties].some(
+      ([name, { kind, id }]) => kind === 'constant' && id !== other.properties.get(name)?.id,
+    );
+  return (
+    lifetime === 'leadership' &&
+    listObjects(lost).some((own) =>
+      listObjects(baselineTrace).some((other) => other.id === own.id && differs(own, other)),
+    )
   );
 }
 

@@ -162,6 +162,7 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
   exitNotFollowed: null,
   indexIncomplete: null,
   keyEscapes: null,
+  lifetimeNotFollowed: null,
   notShown: null,
   operandNotFollowed: null,
   refusalNotTested: null,

@@ -22,13 +22,16 @@ export function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Tr
 export function scriptIgnoresOwnPart(keyOfB: KeyState, trace: Trace, key: KeyOnPath): boolean {
   const deletion = findWrongDelete(keyOfB, trace);
   const at = key.uses.find(({ command }) => command.site === deletion?.site)?.command.number;
-  if (!deletion?.script || at === undefined || restsOnGuess(deletion, trace)) return false;
+  if (!deletion?.script || at === undefined || restsOnGuess(deletion, keyOfB, trace)) return false;
   return damageToCompetitor(replayExpiry(key, at), at, key.keyState).length === 0;
 }
 
-/** True if this script or an earlier one took a branch whose condition was unknown. The run keeps to what it has assumed. */
-const restsOnGuess = (script: Command, { run }: Trace): boolean =>
-  run.branches.some(({ site, eventIndex }) => !site && eventIndex <= script.eventIndex + 1);
+/** True if a script, or the program's own test of B's value, has taken a branch on an unknown condition. The run keeps to what it has assumed. */
+const restsOnGuess = (script: Command, { value }: KeyState, { run }: Trace): boolean =>
+  run.branches.some(
+    ({ site, condition, eventIndex }) =>
+      (!site || derivesFrom(condition, value)) && eventIndex <= script.eventIndex + 1,
+  );
 
 /** Once A has overwritten the value, it is the holder, and its owner check passes rightly. */
 const findWrongDelete = (keyOfB: KeyState, trace: Trace): Command | undefined =>
