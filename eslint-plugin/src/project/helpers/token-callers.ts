@@ -75,13 +75,16 @@ export function lifetimeOf(file: OpenFile, lock: FileLock): Lifetime {
   return lifetime;
 }
 
-/** True if the helper's own file at most passes its reply on, and each caller in another file releases the key in the same request. */
+/** True if the helper's own file has no request of its own, and each caller in another file releases the key in the same request. */
 function isReleasedByCallers(file: OpenFile, lock: FileLock): boolean {
   const calls = lock.commands.flatMap(({ command: { callStack } }) => {
     const index = callStack.findIndex((call) => call === lock.acquire?.call);
     return index < 0 ? [] : callStack.slice(index + 1);
   });
-  if (!lock.acquire || !calls.every(isResult)) return false;
+  // A function that does more than pass the reply on, such as a loop of retries, is a helper if another file takes its lock through it.
+  const isInHelper = (call: Node): boolean =>
+    isResult(call) || functionsAround(call).some((fn) => !locksOfCallers(file, lock, fn).next().done);
+  if (!lock.acquire || !calls.every(isInHelper)) return false;
   // The callers of a factory's product name only its method.
   const helpers = [...new Set([lock.acquire.call, ...calls].flatMap(functionsAround))];
   const locks = helpers.flatMap((helper) => [...locksOfCallers(file, lock, helper)]);
