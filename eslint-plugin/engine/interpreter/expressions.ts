@@ -254,6 +254,14 @@ const EVALUATORS: Evaluators = {
       // Lazy initialisation: `this.client ??= createClient()`.
       const isField = plain === '??' && before.kind === 'unknown' && before.origin === 'field';
       const isNew = isField || (plain !== '&&' && initialisesGlobal(before, right));
+      // What `id ??= randomUUID()` has stored in an earlier call is not empty.
+      if (
+        plain === '??' &&
+        before.kind === 'unknown' &&
+        before.origin === 'state' &&
+        right.type === 'CallExpression'
+      )
+        scope.run.assume(before);
       if (!isNew && !needsRight(plain, before, left, scope)) return before;
       const second = yield* evaluate(right, scope);
       return target.write(

@@ -70,6 +70,18 @@ test.each(['del', 'get, del', 'get, del, else'] as const)(
   },
 );
 
+test.each<Partial<Traits>>([{ value: 'id', isSplit: true }, { value: 'memoised uuid' }])(
+  'a helper with retries is judged by its caller: %j',
+  async (parts) => {
+    const chosen: Traits = { ...plain, layout: 'helper with retries', release: 'get, del', ...parts };
+    const { found } = await fixAndRun(chosen, {});
+    expect(found.map(({ rule }) => rule).sort()).toEqual([
+      'lockproof/no-get-then-del',
+      'lockproof/require-unique-token',
+    ]);
+  },
+);
+
 describe('the oracle rejects', () => {
   /** Presents one program as the complete fix of another. */
   const judge = (before: Partial<Traits>, after: Partial<Traits>): Promise<void> =>
