@@ -61,3 +61,9 @@ test.each(['length', '0'])('the %s of a text with an unknown part is unknown', (
   const tree: unknown = parse(code, { range: true, ecmaVersion: 'latest' });
   expect(interpret(tree as Program)?.[0]).toContain(UNKNOWN);
 });
+
+test('a list with an unknown item has no known order', () => {
+  const code = 'class Box {} function main() { log([3, 1, 2 | Math.max(new Box())].toSorted()); }';
+  const tree: unknown = parse(code, { range: true, ecmaVersion: 'latest' });
+  expect(interpret(tree as Program)?.[0]).toBe(`[${UNKNOWN},${UNKNOWN},${UNKNOWN}]`);
+});

@@ -12,6 +12,7 @@ import {
   listOf,
   TRUE,
   UNDEFINED,
+  unknown,
   type List,
   type Value,
 } from '../values.js';
@@ -90,7 +91,11 @@ function sorted({ items }: List, by: Value | undefined, { site, scope }: CallSit
     if (x.kind !== 'constant' || y.kind !== 'constant') return 0;
     return x.id === y.id ? 0 : String(x.value) < String(y.value) ? -1 : 1;
   };
-  return [...items.filter((item) => !isUndefined(item)).sort(order), ...items.filter(isUndefined)];
+  const ordered = [...items.filter((item) => !isUndefined(item)).sort(order), ...items.filter(isUndefined)];
+  // A result that the run could not compute may come anywhere, so no constant has a known place. Inputs and keys keep their order.
+  const isOrderLost = items.some((item) => item.kind === 'unknown' && item.origin === 'computed');
+  const hide = (item: Value): Value => unknown(`sorted ${item.id}`, 'computed', { from: [item] });
+  return ordered.map((item) => (isOrderLost && item.kind === 'constant' ? hide(item) : item));
 }
 
 const reduce =
