@@ -254,14 +254,7 @@ const EVALUATORS: Evaluators = {
       // Lazy initialisation: `this.client ??= createClient()`.
       const isField = plain === '??' && before.kind === 'unknown' && before.origin === 'field';
       const isNew = isField || (plain !== '&&' && initialisesGlobal(before, right));
-      // What `id ??= randomUUID()` has stored in an earlier call is not empty.
-      if (
-        plain === '??' &&
-        before.kind === 'unknown' &&
-        before.origin === 'state' &&
-        right.type === 'CallExpression'
-      )
-        scope.run.assume(before);
+      if (plain === '??' && isMemoized(before, right)) scope.run.assume(before);
       if (!isNew && !needsRight(plain, before, left, scope)) return before;
       const second = yield* evaluate(right, scope);
       return target.write(
@@ -282,6 +275,10 @@ const EVALUATORS: Evaluators = {
   MetaProperty: ({ meta, property }) =>
     finished(unknown(`${meta.name}.${property.name}`, 'global', { name: property.name })),
 };
+
+/** True for `id ??= randomUUID()` on state that an earlier call may have left. What that call has stored is not empty. */
+const isMemoized = (left: Value, right: Node): boolean =>
+  left.kind === 'unknown' && left.origin === 'state' && right.type === 'CallExpression';
 
 /** True for `globalThis.locks ?? new Map()`, which survives a hot reload. In a new process, that global is missing. */
 const initialisesGlobal = (left: Value, right: Node): boolean =>
