@@ -120,6 +120,8 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       await workbench.webview.getByRole('link', { name: fix, exact: true }).click();
       await workbench.cancelProgress(planning);
 
+      // The click may have left the race's group active, where each file would get a second tab.
+      await workbench.runCommand('View: Focus First Editor Group');
       await workbench.openFile('backup.ts');
       await workbench.runCommand(`Lockproof: ${fixFile}`);
       await workbench.waitForNotification(planning);
