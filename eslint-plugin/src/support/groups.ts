@@ -1,3 +1,7 @@
+import { groupBy } from 'lockproof-engine/groups';
+
+export { groupBy };
+
 /** Adds an item to the group of a key. */
 export function addTo<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
   const group = groups.get(key);
@@ -16,12 +20,6 @@ export function getOrInsert<K, V>(map: Table<K, V>, key: K, create: () => NoInfe
   let value = map.get(key);
   if (value === undefined) map.set(key, (value = create()));
   return value;
-}
-
-export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, [T, ...T[]]> {
-  const groups = new Map<K, [T, ...T[]]>();
-  for (const item of items) addTo(groups, keyOf(item), item);
-  return groups;
 }
 
 /** The starts and all that a relation leads to from them, nearest first. */

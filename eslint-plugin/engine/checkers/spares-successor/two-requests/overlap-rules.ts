@@ -5,7 +5,7 @@
 import { enclosingHandler } from '../../../classify/behaviour.js';
 import { inputsOf } from '../../../classify/stored-value.js';
 import { entryCallOf } from '../../../classify/trace-queries.js';
-import { entryOf, isAfterScan, type KeyContext } from '../../../explore/key-context.js';
+import { entryOf, type KeyContext } from '../../../explore/key-context.js';
 import { isListItem, isParameter, somePart, type Value } from '../../../interpreter/values.js';
 import type { Caveat } from '../../../knowledge/basis.js';
 import { isIterationName, isStartupHook, isStartupName } from '../../../knowledge/concurrency.js';
@@ -19,6 +19,7 @@ import {
   isResultDiscarded,
   lastName,
 } from '../../../syntax.js';
+import { isSweep } from '../../protection/inconsequential-loss.js';
 import { isMainLoop, runsInPool } from './concurrency.js';
 import { classOf, findRequestScope, hasModuleInstance, hasSingletonDecorator } from './lifetimes.js';
 import { findLimiter } from './limiters.js';
@@ -65,9 +66,8 @@ export function findReasonNotToOverlap(run: ForcedOverlap): Caveat | null {
 }
 
 /** `for (const key of await redis.keys('lock:*')) await release(key)` in a shutdown is no request's release. */
-function releaseAfterScan({ lock, acquire, release }: ForcedOverlap): Caveat | null {
-  const isOfOtherEntry = release && entryOf(release) !== entryOf(acquire);
-  return isOfOtherEntry && isAfterScan(release, lock.baselineTrace) ? 'forcedChange' : null;
+function releaseAfterScan({ lock, release }: ForcedOverlap): Caveat | null {
+  return release && isSweep(lock.baselineTrace, lock.keyState, release) ? 'forcedChange' : null;
 }
 
 /** Nor is `releaseAll() { for (const [key, token] of this.held) … }`, which takes no key. */
