@@ -13,6 +13,7 @@ export * from './checkers/public.js';
 export { storesArgumentOf } from './checkers/spares-successor/token-site.js';
 export { isTokenAdvice, tokenOf, type Token } from './checkers/spares-successor/token-sources.js';
 export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
+export { isSameRequest } from './classify/behaviour.js';
 export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';
 export { leavesRequest } from './classify/stored-value.js';

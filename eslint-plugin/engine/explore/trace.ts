@@ -110,6 +110,8 @@ export interface Host extends ProjectSettings {
   readonly isConfirmedByCaller?: (site: Node) => boolean;
   /** The offsets of this file's acquires whose callers in other files all keep the tokens of two requests apart. */
   readonly separatedByCallers?: ReadonlySet<number>;
+  /** The calls of this file at which a section in another file loses the reply of its release. */
+  readonly uncheckedInSections?: ReadonlySet<Node>;
   /** Replaces the step limit of one run. A smaller limit may lose findings, but must not add any. */
   readonly stepsPerRun?: number;
   /** Called before each run. It cancels the analysis by throwing. */

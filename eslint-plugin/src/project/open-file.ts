@@ -12,6 +12,7 @@ import { isWorthExecuting } from './host/import-relevance.js';
 import { crossCheck } from './verdict/cross-check.js';
 import { describeLock } from './verdict/fragments.js';
 import { withHelperDefects } from './verdict/helper-defects.js';
+import { findUncheckedInSections } from './verdict/unchecked-releases.js';
 import { majorsFor } from '../workspace/packages.js';
 import type { Model, OpenFile } from './interfaces.js';
 import { findCrossFileFacts } from './host/partners.js';
@@ -44,12 +45,15 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
     const crossFile = findCrossFileFacts(model, file);
     const confirmed = findConfirmedByCallers(model, file);
     const separatedByCallers = findSeparatedByCallers(file);
-    if (!crossFile && confirmed.size + separatedByCallers.size === 0) return localHost();
+    const uncheckedInSections = findUncheckedInSections(file);
+    if (!crossFile && confirmed.size + separatedByCallers.size + uncheckedInSections.size === 0)
+      return localHost();
     return {
       ...localHost(),
       ...(crossFile && { crossFile }),
       isConfirmedByCaller: (site) => confirmed.has(site),
       separatedByCallers,
+      uncheckedInSections,
     };
   });
   const locks = tracked((): Locks =>

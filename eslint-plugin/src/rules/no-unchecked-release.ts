@@ -1,5 +1,6 @@
 import { defineRule, strictCheck } from './define-rule.js';
 import { isKeptByCallers } from '../project/helpers/token-callers.js';
+import { isUncheckedInSection } from '../project/verdict/unchecked-releases.js';
 import { isReplyTested } from '../semantic/flow/replies.js';
 
 export default defineRule({
@@ -39,8 +40,9 @@ export default defineRule({
     for (const { reportedCall, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
       if (isReplyTested(reportedCall.call)) continue;
-      // A helper's own file takes its lock for a section.
-      if (!language && isKeptByCallers(file, lock)) continue;
+      // A helper's own file can only guess the lifetime of its lock, so its callers decide.
+      if (!language && isKeptByCallers(file, lock) && !isUncheckedInSection(file, lock, finding.site))
+        continue;
       report({ node: finding.site, lock, messageId: 'uncheckedRelease', data: {}, finding });
     }
   },

@@ -39,6 +39,14 @@ function toFinding(report: Report, { keyState, baselineTrace }: KeyOnPath, verdi
   return { ...NO_DETAILS, ...report, confidence: isCertain ? verdict : 'likely', keyState, baselineTrace };
 }
 
+/** The defects that a hold or a leadership may have. The reply of a release that it shares with a section still matters. */
+function listExcused({ uses, baselineTrace: { context } }: KeyOnPath): Defect[] {
+  const isShared = uses.some(({ command }) =>
+    command.callStack.some((call) => context.uncheckedInSections?.has(call)),
+  );
+  return ONLY_OF_SECTIONS.filter((defect) => !isShared || defect !== 'uncheckedRelease');
+}
+
 export class FindingCollector {
   readonly bases: AnalysisResult['bases'][number][] = [];
   readonly sightings: Sighting[] = [];
@@ -63,7 +71,7 @@ export class FindingCollector {
     return {
       ...key,
       lifetime,
-      skips: lifetime === 'section' ? this.skips : new Set([...this.skips, ...ONLY_OF_SECTIONS]),
+      skips: lifetime === 'section' ? this.skips : new Set([...this.skips, ...listExcused(key)]),
       report: (report, witness) => {
         const { defect, faultTrace } = report;
         const guess = findGuess(defect, key, { ...(faultTrace && { faulted: faultTrace }), ...witness });

@@ -1,4 +1,5 @@
 /** How the code uses the reply of a command. */
+import { ancestorsInFunction, isOfType } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../support/types.js';
 import { replyNode } from '../redis/commands.js';
 import { readsOfName } from '../syntax/variables.js';
@@ -14,4 +15,12 @@ function isInTest(node: Node): boolean {
   const { parent } = node;
   if (parent?.type === 'IfStatement') return parent.test === node;
   return !!parent?.type.endsWith('Expression') && isInTest(parent);
+}
+
+/** False if the statement of a call returns it, tests it, or declares a variable for it that is read. */
+export function mayDropReply(call: Node): boolean {
+  const user = ancestorsInFunction(call).find((node) =>
+    isOfType(node, 'ExpressionStatement', 'VariableDeclarator'),
+  );
+  return user?.type === 'VariableDeclarator' ? readsOfName(user.id).length === 0 : !!user;
 }
