@@ -75,6 +75,32 @@ describe('the reply of an acquire', () => {
       UNCHECKED,
     ],
     'chooses a call': [ship(`(await ${TAKE}) || kit.conflict();`), UNREAD_GUARD],
+    'goes to an object that is then asked': [
+      ship(
+        `kit.actor.send({ isMine: await ${TAKE} }); if (!kit.actor.getSnapshot().matches('held')) return;`,
+      ),
+      UNREAD_GUARD,
+    ],
+    'goes to an object whose state encloses the work': [
+      ship(`kit.actor.emit('reply', await ${TAKE});`, `if (kit.actor.state === 'held') { ${WORK} }`),
+      UNREAD_GUARD,
+    ],
+    'chooses a signal to an object that is then asked': [
+      ship(`if (await ${TAKE}) kit.actor.send('held'); if (kit.actor.state !== 'held') throw new Error();`),
+      UNREAD_GUARD,
+    ],
+    'goes to one object, and another is asked': [
+      ship(`kit.actor.send(await ${TAKE}); if (kit.shop.isClosed) return;`),
+      /^wrong;/,
+    ],
+    'goes to an object after that was asked': [
+      ship(`const isMine = await ${TAKE}; if (kit.actor.isDone) return; kit.actor.send(isMine);`),
+      /^wrong;/,
+    ],
+    'is tested before the holder asks an object and leaks': [
+      ship(`${GUARD} kit.actor.send('held'); if (kit.actor.isDone) return;`),
+      /^wrong;/,
+    ],
     'goes to a metric': [ship(`metrics.gauge('held', await ${TAKE});`), UNCHECKED],
     'reaches unread code only after the work': [
       ship(`const isMine = await ${TAKE};`, `${WORK.replace('load', 'save')} kit.insist(isMine);`),

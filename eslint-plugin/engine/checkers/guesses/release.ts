@@ -11,6 +11,7 @@ import { lastName } from '../../syntax.js';
 import { carriesLock } from '../exits/handover.js';
 import { promiseUseOf } from '../section/promise-use.js';
 import { findReleaseInStep, type Located } from '../section/section.js';
+import { findRememberedReply } from './receivers.js';
 import { listBranchesOn, listInformed, type Runs } from './runs.js';
 
 /** Unread code may release a lock that it is given. It may also be what has made the run take the holder for a refused request. */
@@ -38,12 +39,15 @@ function findMisreadReply({ usual, faulted, lock }: Runs): Guess | undefined {
   const failing = faulted.events.filter(({ kind }) => kind === 'call')[(faulted.plan.failingCall ?? 0) - 1];
   const isTakenToLeak = ({ id, value }: Branch): boolean =>
     usual === faulted || usual.run.branches.every((other) => other.id !== id || other.value !== value);
-  return listInformed(faulted, runContended(lock).trace).find(
+  const refused = runContended(lock).trace;
+  const reader = listInformed(faulted, refused).find(
     (guess) =>
       guess.site === failing?.site ||
       listBranchesOn(guess, faulted).some(isTakenToLeak) ||
       (guess.kind === 'relay' && usual === faulted),
   );
+  // Without a releasing run to compare with, no branch is known to cause the leak.
+  return reader ?? (usual === faulted ? undefined : findRememberedReply(faulted, refused, isTakenToLeak));
 }
 
 /**

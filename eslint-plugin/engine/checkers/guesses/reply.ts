@@ -8,6 +8,7 @@ import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
 import { isDiscarded } from '../section/promise-use.js';
 import type { Located } from '../section/section.js';
+import { findRememberedReply } from './receivers.js';
 import { listBranchesOn, listInformed, type Runs } from './runs.js';
 
 export function findUnreadGuard(runs: Runs): Guess | undefined {
@@ -32,6 +33,7 @@ export function findUnreadGuard(runs: Runs): Guess | undefined {
     wouldSkipOffence(guess, runs);
   const guard =
     [...informed, ...exclusive].find((guess) => decides(guess) || mayStop(guess)) ??
+    findRememberedReply(faulted, usual, ({ eventIndex }) => refusal < eventIndex && eventIndex <= offence) ??
     usual.run.guesses.find((guess) => startsAcquireAndWork(guess, runs) || makesCallback(guess, runs));
   if (guard) return guard;
   // The run calls all callbacks at once, whereas `from(acquire()).pipe(switchMap(work))` waits for the reply.
