@@ -61,6 +61,9 @@ test.each([
   expect(await listFindings({ ...direct, 'seats.js': hold() })).toEqual([]);
   expect(await listFindings({ ...direct, 'seats.js': hold(), 'ship.js': section() })).toEqual(IN_HELPER);
 
+  const withOwnSection = helper(parts) + section().replace(/^import.*/, '');
+  expect(await listFindings({ 'locks.js': withOwnSection, 'seats.js': hold() })).toEqual(IN_HELPER);
+
   const forwarded = { ...direct, 'shop.js': FORWARDER };
   expect(await listFindings({ ...forwarded, 'ship.js': section('./shop.js') })).toEqual(IN_HELPER);
   expect(await listFindings({ ...forwarded, 'seats.js': hold('./shop.js') })).toEqual([]);

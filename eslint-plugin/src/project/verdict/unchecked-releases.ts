@@ -27,14 +27,17 @@ export function findUncheckedInSections(file: OpenFile): Set<Node> {
 const isGuardedRelease = ({ command, effect }: TracedCommand): boolean =>
   effect.kind === 'delete' && comparesToken(command);
 
-/** True if the run of a section in another file loses the reply of its release at this call. */
+/** True if the run of a section, in this file or a caller's, loses the reply of its release at this call. */
 export function isUncheckedInSection(file: OpenFile, lock: FileLock, call: Node): boolean {
   const { acquire } = lock;
   if (!acquire) return false;
+  const dropsReply = ({ sightings }: FileLock): boolean =>
+    sightings.some((sighting) => dropsOwnReplyAt(sighting, call));
+  if (dropsReply(lock)) return true;
   const paths = new Set(listCallerFiles(file, lock));
   for (const path of paths)
     for (const caller of locksThrough(acquire.call, file, path) ?? []) {
-      if (caller.sightings.some((sighting) => dropsOwnReplyAt(sighting, call))) return true;
+      if (dropsReply(caller)) return true;
       // The caller may be only another helper.
       for (const outer of listCallerFiles(file, caller)) paths.add(outer);
     }
