@@ -209,6 +209,11 @@ export interface HelperCall extends HelperReference {
   readonly hasWrongToken: boolean;
 }
 
+/** A function that acquires a lock, by itself or through others. Outside any function, it is the call. */
+export interface Acquirer extends Span {
+  readonly keyPattern: string | null;
+}
+
 /** One of the classifier's reasons. */
 export interface Evidence {
   readonly name: string;
@@ -272,6 +277,7 @@ export interface LockFragment {
   readonly evidence: readonly Evidence[];
   /** Acquires first. */
   readonly uses: readonly Use[];
+  readonly acquirers: readonly Acquirer[];
   readonly helperCalls: readonly HelperCall[];
   readonly written: readonly WrittenCommand[];
   /** Runs first. A lock that passes has at least one. */

@@ -7,11 +7,12 @@ import {
   localSite,
   roleOf,
 } from 'lockproof-engine';
+import { functionAround } from 'lockproof-engine/syntax';
 import type { Locks, TracedCommand } from '../../locks/index.js';
-import { findFile, locate } from '../../semantic/sources.js';
+import { findFile, locate, spanOf } from '../../semantic/sources.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import type { Node } from '../../support/types.js';
-import type { Role, Use } from './index.js';
+import type { Acquirer, Role, Use } from './index.js';
 import { distinctByStack } from './written.js';
 
 export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
@@ -41,3 +42,13 @@ export function describeUses(
     return use && isLeftToHelper ? { ...use, checkedIn } : (use ?? []);
   });
 }
+
+export const listAcquirers = (commands: readonly TracedCommand[]): Acquirer[] =>
+  distinctByStack(commands.filter(({ command, effect }) => roleOf(command, effect) === 'acquire')).flatMap(
+    (traced) => {
+      const keyPattern = patternOfKey(traced);
+      return traced.command.callStack
+        .filter((call) => findFile(call))
+        .map((call) => ({ ...spanOf(functionAround(call) ?? call), keyPattern }));
+    },
+  );

@@ -13,7 +13,7 @@ import { describeHelperCalls } from '../helpers/helper-callers.js';
 import { fileOf, locate } from '../../semantic/sources.js';
 import type { Confidence, Gap, Location, LockFragment } from '../records/index.js';
 import { createGap } from '../records/texts.js';
-import { describeUses, patternOfKey } from '../records/uses.js';
+import { describeUses, listAcquirers, patternOfKey } from '../records/uses.js';
 import { listWritten } from '../records/written.js';
 
 /** The places where the engine gave up, each with the lock that it affects. */
@@ -69,6 +69,7 @@ export const describeLock = (file: OpenFile, lock: FileLock): LockFragment =>
       location: site && locate(site),
     })),
     uses: describeUses(file, lock.commands),
+    acquirers: listAcquirers(lock.commands),
     helperCalls: describeHelperCalls(file, lock, patternOfKey),
     written: listWritten(lock.commands),
     defects:
@@ -112,6 +113,10 @@ export function mergeFragments(first: LockFragment, others: readonly LockFragmen
     defects: all.some(({ defects }) => defects)
       ? [...new Set(all.flatMap(({ defects }) => defects ?? []))]
       : null,
+    acquirers: distinct(
+      all.flatMap((each) => each.acquirers),
+      ({ path, range, keyPattern }) => [path, range, keyPattern].join(),
+    ),
     helperCalls: [...new Set(all.flatMap((each) => each.helperCalls))],
     written: [...new Set(all.flatMap((each) => each.written))],
     refutations: distinct(

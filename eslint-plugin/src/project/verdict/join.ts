@@ -4,6 +4,7 @@ import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord, isGenericName, isStoringName } from 'lockproof-engine/vocabulary';
 import { distinct, groupBy } from '../../support/groups.js';
 import { once } from '../../support/once.js';
+import { matchesGlob } from '../../support/regexp.js';
 import { overlaps } from '../../support/spans.js';
 import { listForcedBases } from './basis.js';
 import { crossCheck } from './cross-check.js';
@@ -199,6 +200,20 @@ const hasUnfollowedCaller = ({ verdict, gaps }: Lock): boolean =>
 const listCalls = ({ uses }: Lock): Location[] => uses.flatMap(({ callStack }) => callStack);
 const listAcquires = ({ uses }: Lock): Use[] => uses.filter(({ role }) => role === 'acquire');
 
+/** True if a function beside the helper takes a lock that none of the other records stands for: it has its own key, or its own gap. */
+function hasOwnCaller({ acquirers, gaps }: Lock, others: readonly Lock[]): boolean {
+  const listed = others.flatMap((other) => other.acquirers);
+  const isListed = (pattern: string): boolean =>
+    listed.some(({ keyPattern }) => keyPattern !== null && matchesGlob(pattern, keyPattern));
+  return acquirers
+    .filter((own) => !listed.some((other) => overlaps(own, other)))
+    .some(
+      (own) =>
+        (own.keyPattern !== null && !isListed(own.keyPattern)) ||
+        gaps.some((gap) => !isAdvisory(gap.kind) && overlaps(gap, own)),
+    );
+}
+
 /**
  * Counts a lock once, however many layers of helpers it goes through. A record is dropped if other records have its commands, its
  * findings and its gaps. It has either no key pattern, or only the prefix that the helper adds to its callers' keys.
@@ -221,8 +236,13 @@ export function omitHelpers(locks: readonly Lock[]): Lock[] {
           !isInheritable(gap, other) || other.gaps.some((each) => idOfLocation(each) === idOfLocation(gap)),
       );
     const covering = calls.map((call) => byCall.get(idOfLocation(call))?.filter(covers) ?? []);
-    const shown = new Set(covering.flat().flatMap((other) => other.lock.findings));
-    if (covering.every(({ length }) => length > 0) && lock.findings.every((finding) => shown.has(finding)))
+    const others = [...new Set(covering.flat().map((other) => other.lock))];
+    const shown = new Set(others.flatMap(({ findings }) => findings));
+    if (
+      covering.every(({ length }) => length > 0) &&
+      lock.findings.every((finding) => shown.has(finding)) &&
+      !hasOwnCaller(lock, others)
+    )
       kept.delete(lock);
   };
   const candidates = locks.filter(
