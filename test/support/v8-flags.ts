@@ -7,3 +7,6 @@ export const V8_FLAGS = [
   '--initial-old-space-size=512',
   ...(process.versions.node.startsWith('20.') ? FOR_NODE_20 : []),
 ];
+
+/** For a child that sets its own heap limits. A benchmark runs without these flags, so its children get none. */
+export const INHERITED_COMPILER_FLAGS = FOR_NODE_20.filter((flag) => process.execArgv.includes(flag));

@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { V8_FLAGS } from '../../support/v8-flags.js';
 import { fixProject, type Files } from './fix-project.js';
 import { readCase } from './golden/case-file.js';
 
@@ -45,6 +46,7 @@ function runVitest(projects: ReadonlyMap<string, Files>): Record<string, string>
   );
   writeFileSync(join(root, 'vitest.config.mjs'), `export default ${config};`);
   const args = [
+    ...V8_FLAGS,
     join(MODULES, 'vitest/vitest.mjs'),
     'run',
     '--reporter=json',
