@@ -95,6 +95,8 @@ export interface Host extends ProjectSettings {
   readonly scripts?: Files['scripts'];
   /** The expressions in the project that call a function or pass it on; null if they are not all known. */
   readonly referencesTo?: (fn: FunctionNode) => readonly Node[] | null;
+  /** True if code outside its file can call the function. */
+  readonly isExported?: (fn: FunctionNode) => boolean;
   /** True for a defect that no enabled rule reports. Its checker and replays are left out, unless other results rest on them. */
   readonly isUnreported?: (defect: Defect) => boolean;
   /** The other application files that may use a module, and mention this name. */

@@ -34,6 +34,8 @@ export interface FixedProgram {
 
 const FOLLOW_UPS: ReadonlySet<Defect> = new Set(defectsWith('followUp'));
 
+const hasLaterRequest = ({ plan }: Trace): boolean => !!plan.preheld || plan.steps.length > 1;
+
 export class FixedRuns {
   readonly analysis: AnalysisResult;
   readonly fixed: FixedProgram;
@@ -127,7 +129,7 @@ export class FixedRuns {
       !plan.interleaving && !plan.overlap && !plan.follows && plan.failingCall === undefined;
     for (const { keyState, faultTrace } of findings)
       if (faultTrace && keyState.pattern === pattern && isPlainPath(faultTrace)) paths.add(faultTrace);
-    for (const { baselineTrace, keyState, uses } of locks
+    for (const { baselineTrace, keyState, lifetime, uses } of locks
       .filter(isRelevant)
       .sort((a, b) => a.baselineTrace.run.steps - b.baselineTrace.run.steps)) {
       const writes = uses.flatMap((use) => (hasEffect(use, 'read') ? [] : use.command));
@@ -136,7 +138,10 @@ export class FixedRuns {
       );
       // A release on its own does not show whether it gets the stored token.
       const covered = [...paths].filter(({ plan }) => !plan.preheld || baselineTrace.plan.preheld);
-      if (listUnreached(covered, calls).length > 0) paths.add(baselineTrace);
+      // Nor does a rollback show that a later request ends a hold.
+      const needsLater = lifetime === 'hold' && hasLaterRequest(baselineTrace);
+      if (listUnreached(needsLater ? covered.filter(hasLaterRequest) : covered, calls).length > 0)
+        paths.add(baselineTrace);
     }
     return [...paths];
   }

@@ -31,7 +31,7 @@ export function isKeptForLater({ path, work }: Course, onKey: readonly KeyOnPath
 /** True if another request releases the key, or the work is given the key to release it. */
 export function isEndedLater(kept: Course, courses: readonly Course[], onKey: readonly KeyOnPath[]): boolean {
   const { baselineTrace, keyState } = kept.path;
-  const { crossFile, referencesTo, program } = baselineTrace.context;
+  const { crossFile, isExported, referencesTo, program } = baselineTrace.context;
   if (fileWithPattern(crossFile?.released, keyState.pattern) !== null) return true;
   const rollbacks = courses.flatMap(({ release }) => (release ? callStack(release) : []));
   // The helper of a rollback is an entry too, but is no request unless another file calls it.
@@ -39,6 +39,9 @@ export function isEndedLater(kept: Course, courses: readonly Course[], onKey: re
     if (isInClosureOf(keyState.acquire, release)) return false;
     const entry = entryCallOf(release)?.fn;
     if (!entry || rollbacks.every(({ fn }) => fn !== entry)) return true;
+    const acquires = callStack(keyState.acquire).some(({ fn }) => fn === entry);
+    // An owner knows its own id and needs nothing from this request, so it may call from outside the project.
+    if (!acquires && storesOwnerId(keyState, onKey) && isExported?.(entry)) return true;
     return !!referencesTo?.(entry)?.some((reference) => !contains(program, reference));
   };
   return (

@@ -1,7 +1,9 @@
 /** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
 import type { FixVerifier } from 'lockproof-engine';
 import { lifetimeOf } from '../../project/helpers/token-callers.js';
+import { isExported } from '../../project/helpers/uses.js';
 import { isReplyTested } from '../../semantic/flow/replies.js';
+import { targetOf } from '../../semantic/resolution/definitions.js';
 import { fileOf } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import { warnWhenLost } from '../javascript/local/lease-loss.js';
@@ -16,7 +18,7 @@ import { spanBeforeFix, type Verifiers } from './verify.js';
  */
 export const verifyArrivals = (
   { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
-  { tokenRoutes = [] }: Draft,
+  { tokenRoutes = [], moved }: Draft,
   verifiers: Verifiers,
 ): Caveat[] =>
   tokenRoutes.flatMap((route): Caveat[] => {
@@ -28,8 +30,17 @@ export const verifyArrivals = (
     const isDoubtful = arrival === 'notFollowed' || arrival === 'uncalled';
     if (arrival === 'stranded' || (isDoubtful && lock && lifetimeOf(file, lock) === 'hold'))
       decline('noRequest', route.call);
-    return arrival === 'notFollowed' ? [caveatAt('tokenNotFollowed', route.call)] : [];
+    if (arrival === 'notFollowed') return [caveatAt('tokenNotFollowed', route.call)];
+    // Nothing in the project ends a key that its request keeps, so code outside may, with the function that rolls it back.
+    const isOpenEnded = !!lock?.isKept && lock.lifetime === 'section';
+    // The move of one request leaves the token optional.
+    return isOpenEnded && !moved && callsExport(route.call) ? [caveatAt('newSignature', route.call)] : [];
   });
+
+function callsExport(call: Node): boolean {
+  const target = call.type === 'CallExpression' && targetOf(call.callee);
+  return !!target && isExported(target);
+}
 
 /** The owner of a hold or a leadership may acquire again while it has the key. */
 export function assertOwnerIsLetIn({ file, lock, finding, node }: FixRequest, verifier: FixVerifier): void {

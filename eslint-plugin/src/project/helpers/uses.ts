@@ -187,6 +187,13 @@ export function listResolvedReferences(fn: FunctionNode): Node[] | null {
   return [...calls.map(({ callee }) => callee), ...nodesOf(fn, found.uses, 'value')];
 }
 
+/** No search finds a function in a file with a fix in it, so its namesakes in the saved file answer for it. */
+export function isExported(fn: FunctionNode): boolean {
+  const file = findFile(fn);
+  const saved = file ? listNamed(modelOf(file), file.path, calledAs(fn) ?? '') : [];
+  return (saved.includes(fn) ? [fn] : saved).some((each) => usesOf(each).isExported);
+}
+
 /** A call through which a run has sent a command. */
 interface FollowedCall extends Span {
   /** True if the command's key is a lock, or may be one. */

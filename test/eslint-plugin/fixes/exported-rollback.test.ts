@@ -1,0 +1,61 @@
+/** The function that rolls a hold back may also be the one that its owner calls later, from outside the project. */
+import { describe, expect, test } from 'vitest';
+import { START } from '../project/judge.js';
+import { fixProject } from './fix-project.js';
+
+const ACQUIRE = "redis.set('lock:seat:' + seat, userId, 'EX', 30, 'NX')";
+const BY_SCRIPT = "await redis.eval(UNLOCK, 1, 'lock:seat:' + seat, userId);";
+const BY_GET = "if ((await redis.get('lock:seat:' + seat)) === userId) await redis.del('lock:seat:' + seat);";
+const BLINDLY = "await redis.del('lock:seat:' + seat);";
+
+const reserve = (callee = 'cancel') => `reserve(seat, userId, db) {
+  if (!(await ${ACQUIRE})) return;
+  try { await db.bookings.create({ seat }); } catch (error) { await ${callee}(seat, userId); throw error; }
+}`;
+
+describe.each([BY_SCRIPT, BY_GET, BLINDLY])('with `%s`', (release) => {
+  const cancel = `cancel(seat, userId) { ${release} }`;
+  const functions = `async function ${reserve()}\nasync function ${cancel}\n`;
+
+  test.each(
+    Object.entries({
+      'a module': { 'seats.js': `${START}${functions}export { reserve, cancel };` },
+      CommonJS: {
+        'seats.js': `${START.replace(/import.*?;/, "const { Redis } = require('ioredis');")}${functions}module.exports = { reserve, cancel };`,
+      },
+      'a class': {
+        'seats.js': `${START}export class Seats { async ${reserve('this.cancel')}\nasync ${cancel} }`,
+      },
+      'an object': {
+        'seats.js': `${START}export default { async ${reserve('this.cancel')},\nasync ${cancel} };`,
+      },
+      'two files': {
+        'seats.js': `import { cancel } from './cancel.js';\n${START}export async function ${reserve()}`,
+        'cancel.js': `${START}export async function ${cancel}`,
+      },
+    }),
+  )('the hold in %s keeps its owner', async (_, given) => {
+    const { files, locks } = await fixProject(given, { apply: 'unsafe' });
+    expect(files['seats.js']).toContain(ACQUIRE);
+    expect(locks.map(({ lifetime, verdict }) => `${lifetime} ${verdict}`)).toEqual(['hold pass']);
+  });
+
+  test('a private rollback is no later request', async () => {
+    const { locks } = await fixProject({ 'seats.js': `${START}${functions}export { reserve };` });
+    expect(locks.map(({ lifetime }) => lifetime)).toEqual(['section']);
+  });
+});
+
+test.each([
+  ['an argument of any name', 'userId', 'who'],
+  ['a constant', "userId, 'EX'", "'1', 'EX'"],
+])('a token in place of %s is safe only if the rollback is private', async (_, from, to) => {
+  const text =
+    `${START}export async function ${reserve()}\nasync function cancel(seat, userId) { ${BLINDLY} }\n`.replaceAll(
+      from,
+      to,
+    );
+  const fix = async (code: string) => (await fixProject({ 'seats.js': code })).files['seats.js'];
+  expect(await fix(text)).toContain('randomUUID');
+  expect(await fix(`${text}export { cancel };`)).not.toContain('randomUUID');
+});
