@@ -135,6 +135,10 @@ export const CHANGES = {
     en: 'Callers outside this project must pass the token',
     zh: '项目之外的调用方需要传入令牌',
   },
+  laterCallWithoutToken: {
+    en: 'The request keeps its key, and a later call from outside this project would lack the token',
+    zh: '请求结束后仍保留该键，之后来自项目之外的调用将没有令牌',
+  },
   newValue: {
     en: 'The key no longer stores the value that identified its holder',
     zh: '键中不再保存原来标识持有者的值',

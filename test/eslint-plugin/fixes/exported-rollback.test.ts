@@ -59,3 +59,32 @@ test.each([
   expect(await fix(text)).toContain('randomUUID');
   expect(await fix(`${text}export { cancel };`)).not.toContain('randomUUID');
 });
+
+describe.each([BY_SCRIPT, BY_GET, BLINDLY])('with a constant and `%s`', (release) => {
+  const withConstant = (code: string) => code.replace('userId', "'1'");
+  const acquire = withConstant(ACQUIRE);
+  const request = (callee: string, call = acquire) =>
+    `export async function ${reserve(callee).replace(ACQUIRE, call)}\n`;
+  const cancel = `export async function cancel(seat, userId) { ${withConstant(release)} }\n`;
+  const undo = 'async function undo(seat, userId) { await cancel(seat, userId); }\n';
+
+  test.each(
+    Object.entries({
+      'behind a private function': { 'seats.js': START + request('undo') + undo + cancel },
+      'in another file': {
+        'seats.js': `import { cancel } from './store.js';\n${START}${request('cancel')}`,
+        'store.js': START + cancel,
+      },
+      'beside an acquire helper': {
+        'seats.js': `import { cancel, take } from './store.js';\n${request('cancel', 'take(seat)')}`,
+        'store.js': `${START}${cancel}export async function take(seat) { return (await ${acquire}) === 'OK'; }`,
+      },
+    }),
+  )('an exported rollback %s gets no token from a safe fix', async (_, given) => {
+    for (const singleFile of [false, true]) {
+      const { files, left } = await fixProject(given, { singleFile });
+      expect(Object.values(files).join()).not.toContain('randomUUID');
+      expect(left).not.toEqual([]);
+    }
+  });
+});

@@ -1,6 +1,7 @@
 /** What strategies hand to the planner: unverified edits, or the reason why there are none. */
-import type { FixVerifier, TokenRoute } from 'lockproof-engine';
+import type { FixVerifier } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
+import type { Route } from '../../project/description/sites/index.js';
 import type { OpenFile } from '../../project/interfaces.js';
 import type { Text } from '../../support/text.js';
 import type { Node, Span } from '../../support/types.js';
@@ -55,7 +56,7 @@ export interface Draft {
   /** True if the fix only keeps a command from acting where its check no longer holds. Other uses of the key do not concern it. */
   readonly onlyNarrows?: boolean;
   /** Set if the draft stores a new token: the way to each command that expects it. A route that nothing calls has no acquires. */
-  readonly tokenRoutes?: readonly TokenRoute[];
+  readonly tokenRoutes?: readonly Route[];
   /** Functions whose parameters change. */
   readonly signatures?: readonly Span[];
   /** The request that gets a token while others may keep the finding. It is verified instead of that. */

@@ -1,9 +1,9 @@
 /** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
 import type { FixVerifier } from 'lockproof-engine';
-import { lifetimeOf } from '../../project/helpers/token-callers.js';
+import { lifetimeOf, locksThrough } from '../../project/helpers/token-callers.js';
 import { isExported } from '../../project/helpers/uses.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { isReplyTested } from '../../semantic/flow/replies.js';
-import { targetOf } from '../../semantic/resolution/definitions.js';
 import { fileOf } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import { warnWhenLost } from '../javascript/local/lease-loss.js';
@@ -18,7 +18,7 @@ import { spanBeforeFix, type Verifiers } from './verify.js';
  */
 export const verifyArrivals = (
   { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
-  { tokenRoutes = [], moved }: Draft,
+  { tokenRoutes = [] }: Draft,
   verifiers: Verifiers,
 ): Caveat[] =>
   tokenRoutes.flatMap((route): Caveat[] => {
@@ -31,16 +31,14 @@ export const verifyArrivals = (
     if (arrival === 'stranded' || (isDoubtful && lock && lifetimeOf(file, lock) === 'hold'))
       decline('noRequest', route.call);
     if (arrival === 'notFollowed') return [caveatAt('tokenNotFollowed', route.call)];
-    // Nothing in the project ends a key that its request keeps, so code outside may, with the function that rolls it back.
-    const isOpenEnded = !!lock?.isKept && lock.lifetime === 'section';
-    // The move of one request leaves the token optional.
-    return isOpenEnded && !moved && callsExport(route.call) ? [caveatAt('newSignature', route.call)] : [];
+    // Code outside the project may end a key that its request keeps, with the function that rolls it back.
+    const exported = route.acquires.some((call) => keepsKey(call, file)) && route.helpers.find(isExported);
+    return exported ? [caveatAt('laterCallWithoutToken', exported)] : [];
   });
 
-function callsExport(call: Node): boolean {
-  const target = call.type === 'CallExpression' && targetOf(call.callee);
-  return !!target && isExported(target);
-}
+/** The finding may be in a helper, so the file of the request is asked. */
+const keepsKey = (acquire: Node, file: OpenFile): boolean =>
+  !!locksThrough(acquire, file, fileOf(acquire).path, 'locks')?.some(({ isKept }) => isKept);
 
 /** The owner of a hold or a leadership may acquire again while it has the key. */
 export function assertOwnerIsLetIn({ file, lock, finding, node }: FixRequest, verifier: FixVerifier): void {

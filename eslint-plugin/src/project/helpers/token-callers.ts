@@ -29,14 +29,22 @@ export const openCallers = (
     .flatMap((path) => (skipped.some((other) => other.path === path) ? [] : (file.open(path) ?? [])))
     .filter((caller) => caller.locks().locks.length > 0);
 
-/** The locks of another file that go through this acquire; null if that file's analysis does not reach it. */
-export function locksThrough(acquire: Node, file: OpenFile, path: string): FileLock[] | null {
+/**
+ * The locks of another file that go through this acquire; null if that file's analysis does not reach it.
+ * @param stage `locks` includes what further files show, so no analysis may ask for it
+ */
+export function locksThrough(
+  acquire: Node,
+  file: OpenFile,
+  path: string,
+  stage: 'localLocks' | 'locks' = 'localLocks',
+): FileLock[] | null {
   const location = locate(acquire);
   const isAcquire = (call: Node): boolean =>
     call.range[0] === location?.range[0] && locate(call)?.path === location.path;
   const reaches = ({ commands }: Pick<FileLock, 'commands'>): boolean =>
     commands.some(({ command }) => command.callStack.some(isAcquire));
-  const analysis = file.project.isChecked(path) ? file.open(path)?.localLocks() : null;
+  const analysis = file.project.isChecked(path) ? file.open(path)?.[stage]() : null;
   return analysis && reaches(analysis) ? analysis.locks.filter(reaches) : null;
 }
 

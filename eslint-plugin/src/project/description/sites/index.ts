@@ -42,12 +42,21 @@ export const pairedSitesOf = (site: Site): Site[] => [
     : (site.helper?.callers.flatMap(pairedSitesOf) ?? [])),
 ];
 
+export interface Route extends TokenRoute {
+  /** The functions between the request and the command, outermost first. */
+  readonly helpers: readonly FunctionNode[];
+}
+
 /** For each request that reaches one of these releases or renewals, its calls. A command that none reaches has a route without acquires. */
-export const listRoutes = (sites: readonly Site[]): TokenRoute[] =>
+export const listRoutes = (sites: readonly Site[]): Route[] =>
   sites
     .filter((site) => site.use.role === 'release' || site.use.role === 'renew')
     .flatMap((site) => (isPaired(site) ? pairedSitesOf(site) : site))
-    .map(({ call, partners }) => ({ call, acquires: partners.map((acquire) => acquire.call) }));
+    .map((site) => ({
+      call: site.call,
+      acquires: site.partners.map(({ call }) => call),
+      helpers: chainOf(site).flatMap(({ inner }) => inner?.helper?.fn ?? []),
+    }));
 
 export const hasPairedCaller = ({ helper }: Site): boolean => !!helper?.callers.some(isPaired);
 
