@@ -71,6 +71,13 @@ describe.each([BY_SCRIPT, BY_GET, BLINDLY])('with a constant and `%s`', (release
   test.each(
     Object.entries({
       'behind a private function': { 'seats.js': START + request('undo') + undo + cancel },
+      'after a result instead of an error': {
+        'seats.js': `${START}${cancel}export async function reserve(seat, userId, db) {
+  if (!(await ${acquire})) return;
+  const row = await db.bookings.create({ seat });
+  if (!row) await cancel(seat, userId);
+}`,
+      },
       'in another file': {
         'seats.js': `import { cancel } from './store.js';\n${START}${request('cancel')}`,
         'store.js': START + cancel,

@@ -1,11 +1,15 @@
 /** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
 import type { FixVerifier } from 'lockproof-engine';
+import { chainOf, type Site } from '../../project/description/sites/index.js';
+import { leavesLockHeld } from '../../project/description/sites/requests.js';
+import { keyAt } from '../../project/description/sites/same-key.js';
 import { lifetimeOf, locksThrough } from '../../project/helpers/token-callers.js';
 import { isExported } from '../../project/helpers/uses.js';
 import type { OpenFile } from '../../project/interfaces.js';
 import { isReplyTested } from '../../semantic/flow/replies.js';
 import { fileOf } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
+import { keyPatternOf } from '../../semantic/strings/evaluate.js';
+import type { FunctionNode, Node } from '../../support/types.js';
 import { warnWhenLost } from '../javascript/local/lease-loss.js';
 import type { FixRequest } from '../request.js';
 import { caveatAt, decline, unlessDeclined, type Caveat, type Draft } from './draft.js';
@@ -32,9 +36,22 @@ export const verifyArrivals = (
       decline('noRequest', route.call);
     if (arrival === 'notFollowed') return [caveatAt('tokenNotFollowed', route.call)];
     // Code outside the project may end a key that its request keeps, with the function that rolls it back.
-    const exported = route.acquires.some((call) => keepsKey(call, file)) && route.helpers.find(isExported);
+    const exported = route.acquires.some((call) => keepsKey(call, file)) && findExportedRollback(route.site);
     return exported ? [caveatAt('laterCallWithoutToken', exported)] : [];
   });
+
+/**
+ * A section that misses its release on one branch keeps its key too. So a general `unlock(key)` counts only after an error, while
+ * a function that builds this very key, such as `cancel(seat)`, always does.
+ */
+function findExportedRollback(site: Site): FunctionNode | undefined {
+  const pattern = keyPatternOf(keyAt(site));
+  return chainOf(site)
+    .slice(1)
+    .filter((inner) => leavesLockHeld(site) || keyPatternOf(keyAt(inner)) === pattern)
+    .flatMap(({ helper }) => helper?.fn ?? [])
+    .find(isExported);
+}
 
 /** The finding may be in a helper, so the file of the request is asked. */
 const keepsKey = (acquire: Node, file: OpenFile): boolean =>

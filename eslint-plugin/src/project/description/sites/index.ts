@@ -43,8 +43,7 @@ export const pairedSitesOf = (site: Site): Site[] => [
 ];
 
 export interface Route extends TokenRoute {
-  /** The functions between the request and the command, outermost first. */
-  readonly helpers: readonly FunctionNode[];
+  readonly site: Site;
 }
 
 /** For each request that reaches one of these releases or renewals, its calls. A command that none reaches has a route without acquires. */
@@ -52,11 +51,7 @@ export const listRoutes = (sites: readonly Site[]): Route[] =>
   sites
     .filter((site) => site.use.role === 'release' || site.use.role === 'renew')
     .flatMap((site) => (isPaired(site) ? pairedSitesOf(site) : site))
-    .map((site) => ({
-      call: site.call,
-      acquires: site.partners.map(({ call }) => call),
-      helpers: chainOf(site).flatMap(({ inner }) => inner?.helper?.fn ?? []),
-    }));
+    .map((site) => ({ site, call: site.call, acquires: site.partners.map(({ call }) => call) }));
 
 export const hasPairedCaller = ({ helper }: Site): boolean => !!helper?.callers.some(isPaired);
 
