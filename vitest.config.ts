@@ -7,28 +7,17 @@ import { V8_FLAGS } from './test/support/v8-flags.js';
  * These start first, so a file that takes a minute or more belongs here too, as does one that a large heap would stall.
  */
 const ALONE = [
-  'test/eslint-plugin/{differential.long,metamorphic,properties,repairs}.test.ts',
-  'test/eslint-plugin/fixes/{generated,golden/*,renewal-race}.test.ts',
-  'test/examples/playground.test.ts',
+  'test/eslint-plugin/{differential,metamorphic,properties,repairs}.long.test.ts',
+  'test/eslint-plugin/fixes/{generated.long,golden/*,renewal-race.long}.test.ts',
+  'test/examples/playground.long.test.ts',
   'test/extension/time-limit.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
   'test/runtime/{contexts,contract,end-of-lease,failover-client,keep-lease,keep-lease-orders,lease,reentrancy,released.long,token-calls}.test.ts',
   'test/runtime/cli/ttl.test.ts',
-  'test/runtime/waiting/beside-others.test.ts',
+  'test/runtime/waiting/beside-others.long.test.ts',
 ];
 /** The slowest files, which run only with `LONG=1` or `FULL=1`. */
-const LONG = [
-  'test/**/*.long.test.ts',
-  'test/examples/{demo,frameworks,order-inventory,orders,playground,readme}.test.ts',
-  'test/extension/{bad-input,complete-fix,cross-file-fix,scan,server-robustness,typescript-bundle,workspace-folders}.test.ts',
-  'test/eslint-plugin/{bad-input,metamorphic,properties,repairs,repairs-outage,silence,fixes/import,lua/robustness}.test.ts',
-  'test/eslint-plugin/{fixes/renewal-race,metamorphic/neighbours}.test.ts',
-  'test/engine/{checkers/shapes,classify/names}.test.ts',
-  'test/**/generated.test.ts',
-  'test/runtime/prove.test.ts',
-  'test/runtime/cli/{check-baseline-helpers,check-output,check-over-files,init-test,prove}.test.ts',
-  'test/runtime/waiting/{beside-others,interleavings,mixed-versions}.test.ts',
-];
+const LONG = 'test/**/*.long.test.ts';
 /** `npm test` runs every fourth golden case. Vitest by itself runs all, so that `-t` finds any of them. */
 const BEYOND_SAMPLE = ['test/eslint-plugin/fixes/golden/part-[2-4].test.ts'];
 /** Folders with a configuration of their own. */
@@ -40,7 +29,7 @@ const exclude = [
   ...configDefaults.exclude,
   '**/fixtures/**',
   ...ELSEWHERE,
-  ...((withLong ?? withAll) ? [] : [...LONG, ...(isSample ? BEYOND_SAMPLE : [])]),
+  ...((withLong ?? withAll) ? [] : [LONG, ...(isSample ? BEYOND_SAMPLE : [])]),
 ];
 
 export default defineConfig({

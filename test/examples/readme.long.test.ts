@@ -21,7 +21,7 @@ const commandsOf = ({ fences }: typeof english): string[] =>
     .flatMap(({ code }) => code.trimEnd().split('\n'))
     .map((line) => line.replace(/ +#.*/, ''));
 
-/** Those that demo.test.ts runs. */
+/** Those that demo.long.test.ts runs. */
 const DEMO = ['npm run demo', 'node examples/order-inventory/dist/demo/main.js --json'];
 
 interface Running {
