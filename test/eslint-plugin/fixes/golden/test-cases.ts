@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { draw } from '../../../../scripts/quality/draw.js';
 import { isInShare } from '../../../support/share.js';
 import { fixProject, isScript, type Fixed } from '../fix-project.js';
 import { expectRightAdvice } from './advice.js';
@@ -15,6 +16,9 @@ const FOLDER = join(import.meta.dirname, '../../fixtures/fixes');
 
 /** Vitest gives a file one worker, so the cases are dealt out to this many test files. */
 const PARTS = 4;
+
+/** `npm test` runs only the first part. A hash of the name decides, so a new case moves no other. */
+const partOf = (name: string): number => 1 + Math.floor(PARTS * draw('part', name.replaceAll(sep, '/')));
 
 const names = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter((name) =>
   name.endsWith('.txtar'),
@@ -59,7 +63,7 @@ export function testGoldenCases(part: 1 | 2 | 3 | 4): void {
     expect(listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
   });
 
-  test.each(names.toSorted().filter((_, index) => index % PARTS === part - 1))('%s', (name) =>
+  test.each(names.toSorted().filter((name) => partOf(name) === part))('%s', (name) =>
     testCase(name, changed),
   );
 }
