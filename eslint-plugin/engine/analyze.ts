@@ -1,10 +1,11 @@
 /** The pipeline: prescan, explore paths, classify the keys on them, check each lock under injected faults. */
 import { checkPaths } from './check-paths.js';
 import type { AnalysisResult } from './checkers/result/findings.js';
+import { createContext } from './explore/execute.js';
 import { findGaps } from './explore/gaps.js';
 import { explore } from './explore/index.js';
 import { isLockFree } from './explore/prescan/lock-free-files.js';
-import { createContext, type AnalysisContext, type Host } from './explore/trace.js';
+import type { AnalysisContext, Host } from './explore/trace.js';
 import { defectsWith, type Defect } from './knowledge/defects.js';
 import { NO_NAMES } from './models/index.js';
 import type { Program } from './syntax.js';

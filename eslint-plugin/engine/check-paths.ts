@@ -1,5 +1,6 @@
 /** Classifies each key on the explored paths, and runs the checkers and then the monitor on those that are locks. */
 import { findOwnRuns } from './checkers/closed-functions.js';
+import type { KeyContext } from './checkers/context.js';
 import { checkOrdering, findOtherPaths } from './checkers/every-path.js';
 import { checkCallerOfClosed, runCheckers } from './checkers/index.js';
 import { decideLifetimes } from './checkers/lifetime/index.js';
@@ -10,9 +11,8 @@ import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/resu
 import { checkTwoRequests } from './checkers/spares-successor/two-requests/index.js';
 import { releaseOf } from './checkers/spares-successor/two-requests/verdict.js';
 import { classifyKeys, isLock, type ClassifiedKey } from './classify/index.js';
-import { withLockBudget } from './explore/budget.js';
 import type { Paths } from './explore/index.js';
-import type { KeyContext } from './explore/key-context.js';
+import { withLockBudget } from './explore/path.js';
 import type { AnalysisContext } from './explore/trace.js';
 import { monitorLocks } from './monitor/index.js';
 

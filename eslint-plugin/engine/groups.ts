@@ -7,3 +7,9 @@ export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
   }
   return groups;
 }
+
+export function countOccurrences<Thing>(ids: readonly Thing[]): Map<Thing, number> {
+  const times = new Map<Thing, number>();
+  for (const id of ids) times.set(id, (times.get(id) ?? 0) + 1);
+  return times;
+}

@@ -2,12 +2,12 @@
  * A function that makes its own token, acquires and releases is closed: what it does to its lock is the same for every caller. Faults
  * are injected where it runs as an entry, and not again below each caller.
  */
-import { commandsOn, type KeyOnPath } from '../classify/key-on-path.js';
-import { entryCallOf } from '../classify/trace-queries.js';
+import { callStack, entryCallOf } from '../explore/call-stack.js';
 import { findSectionCall } from '../explore/called-sections.js';
-import { callStack, initialValue } from '../explore/key-context.js';
+import { initialValue } from '../explore/commands.js';
 import type { Activation } from '../interpreter/scope.js';
 import { isMadeIn, leavesOf } from '../interpreter/values.js';
+import { commandsOn, type KeyOnPath } from '../lock/key-on-path.js';
 import type { Command } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 

@@ -4,12 +4,12 @@
  */
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../classify/index.js';
-import { keyOnPath } from '../classify/key-on-path.js';
 import { isOtherWriteOfScript } from '../classify/script-writes.js';
-import type { KeyContext } from '../explore/key-context.js';
+import { keyOnPath } from '../lock/key-on-path.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
+import type { KeyContext } from './context.js';
 import { checkRefusedTtl } from './ends/refused-ttl.js';
 import { checkTimestampTtl } from './ends/timestamp-ttl.js';
 import { checkTtlUnit } from './ends/ttl-unit.js';

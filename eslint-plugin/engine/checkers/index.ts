@@ -1,16 +1,12 @@
 /** Selects the checkers for a lock. A new checker is a file in the folder of its obligation, and an entry in the list here or in every-path.ts. */
 import { fileWithPattern, isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import type { Evidence } from '../classify/evidence.js';
-import { mutationsOf } from '../classify/key-on-path.js';
-import { runContended } from '../explore/contended-run.js';
-import {
-  comparesToken,
-  creationKind,
-  hasEffect,
-  type KeyContext,
-  type LockContext,
-} from '../explore/key-context.js';
+import { comparesToken, creationKind } from '../explore/commands.js';
+import { runContended } from '../lock/contended-run.js';
+import { mutationsOf } from '../lock/key-on-path.js';
+import { hasEffect } from '../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
+import type { KeyContext, LockContext } from './context.js';
 import { checkEndlessRenewal } from './ends/endless-renewal.js';
 import { checkExpiry } from './ends/expiry.js';
 import { checkContendedAcquire } from './excludes/contended-acquire.js';

@@ -1,14 +1,17 @@
 /** Finds keys that a function deletes or renews without having set them, and replays it as their holder. */
+import { callStack, enclosingHandler } from '../explore/call-stack.js';
 import { isDeclaredLock } from '../explore/candidates.js';
+import { comparesToken, creationKind } from '../explore/commands.js';
 import { readsValue } from '../explore/control-dependence.js';
+import { execute } from '../explore/execute.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { branchesToFlip } from '../explore/flips.js';
-import { callStack, comparesToken, creationKind, hasEffect, usesOf } from '../explore/key-context.js';
 import { callerNames, entryNames, selectOwnNames, wordsOf } from '../explore/names.js';
-import { lastSegment } from '../explore/path.js';
+import { lastSegment, listUnreached } from '../explore/path.js';
+import { flipBranch } from '../explore/plan.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite, localSite } from '../explore/sites.js';
-import { execute, flipBranch, type Trace } from '../explore/trace.js';
+import type { Trace } from '../explore/trace.js';
 import type { Value } from '../interpreter/values.js';
 import {
   hasLockWord,
@@ -18,16 +21,15 @@ import {
   isRenewName,
   isUnlockName,
 } from '../knowledge/vocabulary.js';
+import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.js';
+import { commandsWith, hasEffect, listKeyUses } from '../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { nodesWithin, type Node } from '../syntax.js';
-import { enclosingHandler } from './behaviour.js';
 import { isHold, isOwnerCheck } from './holds.js';
-import { mutationsOf, type KeyOnPath } from './key-on-path.js';
 import { listLaterRequests } from './later-requests.js';
 import { isSetByLockFunction } from './names.js';
-import { commandsWith, listUnreached } from './trace-queries.js';
 
 const MAX_FLIPS = 4;
 
@@ -189,7 +191,7 @@ const replayAsHolder = ({ context, plan }: Trace, { command, key }: Access): Hel
 
 function preheldKeyOf(baselineTrace: Trace): HeldKey | null {
   const keyState = baselineTrace.server.acquired.find(isAcquiredElsewhere);
-  return keyState ? { baselineTrace, keyState, uses: usesOf(baselineTrace, keyState) } : null;
+  return keyState ? { baselineTrace, keyState, uses: listKeyUses(baselineTrace, keyState) } : null;
 }
 
 const isMutated = ({ uses }: HeldKey): boolean => uses.some((use) => hasEffect(use, 'delete', 'extend'));

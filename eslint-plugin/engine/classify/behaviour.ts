@@ -1,43 +1,18 @@
 /** Behavioural evidence: what a request does with a key, and what it does when the key is already held. */
-import { eventIds, runContended, type ContendedRun } from '../explore/contended-run.js';
+import { callStack } from '../explore/call-stack.js';
+import { comparesToken, readsKey } from '../explore/commands.js';
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
-import {
-  callStack,
-  comparesToken,
-  damageToCompetitor,
-  hasEffect,
-  readBeforeAcquire,
-  readsKey,
-  stepIndexOf,
-  type KeyUse,
-} from '../explore/key-context.js';
+import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
-import { registersExitHook } from '../interpreter/background.js';
-import { refersTo, routeHandlerOf } from '../interpreter/external-calls.js';
 import type { TraceEvent } from '../interpreter/run.js';
-import type { Activation } from '../interpreter/scope.js';
 import { derivesFrom, hasFresh } from '../interpreter/values.js';
+import { damageToCompetitor } from '../lock/competitor.js';
+import { eventIds, runContended, type ContendedRun } from '../lock/contended-run.js';
+import { listAcquisitions, replayExpiry, type KeyOnPath } from '../lock/key-on-path.js';
+import { storesFlag } from '../lock/stored-value.js';
+import { commandsWith, hasEffect, type KeyUse } from '../lock/uses.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { routeOf } from '../syntax.js';
 import type { Facts } from './facts.js';
-import { listAcquisitions, replayExpiry, type KeyOnPath } from './key-on-path.js';
-import { storesFlag } from './stored-value.js';
-import { commandsWith } from './trace-queries.js';
-
-/** Two event handlers serve two requests, even if one function registered both. */
-export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boolean {
-  if (stepIndexOf(baselineTrace, a) !== stepIndexOf(baselineTrace, b)) return false;
-
-  const runsIn = (inner: Command, outer: Command): boolean => {
-    const event = enclosingHandler(outer);
-    return !event || callStack(inner).includes(event);
-  };
-  return runsIn(a, b) || runsIn(b, a);
-}
-
-/** True if the request that has acquired the key also sends this command. */
-export const isOfHolder = (command: Command, { keyState, baselineTrace }: KeyOnPath): boolean =>
-  isSameRequest(command, keyState.acquire, baselineTrace);
 
 /** True if the command comes from a further call that was refused this key, as when a loop starts one for each message. */
 export function isOfRefusedCall(command: Command, held: KeyState, { commands }: Trace): boolean {
@@ -53,21 +28,6 @@ export function isOfRefusedCall(command: Command, held: KeyState, { commands }: 
         callStack(attempt).some((call) => own.includes(call)),
     );
 }
-
-/** The timer, innermost event handler or route handler on the call stack; undefined for the request itself. */
-export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activation | undefined =>
-  callStack(inside).find(
-    ({ background, caller, fn, site }) =>
-      background &&
-      (!caller?.background ||
-        (site?.type === 'CallExpression' &&
-          site.arguments.some((given) => !!fn && refersTo(given, fn)) &&
-          routeOf(site) !== null &&
-          site.parent.type !== 'AwaitExpression')),
-  ) ?? routeHandlerOf(inside.activation);
-
-/** True in a handler such as `process.on('SIGTERM', …)` or Fastify's `onClose`. It belongs to no request, even if a request has registered it. */
-export const runsAtExit = (command: Command): boolean => registersExitHook(enclosingHandler(command)?.site);
 
 /** True if the command compares the owner, or is a GET whose reply keeps the request from changing a competitor's key. */
 export function comparesOwner({ command }: KeyUse, key: KeyOnPath): boolean {

@@ -1,5 +1,6 @@
 /** Recognises a cooldown that borrows a lock helper: `if (!(await locks.lock(`ping:${id}`, 60))) return`, and no release. */
-import { callStack } from '../explore/key-context.js';
+import { callStack } from '../explore/call-stack.js';
+import { namesKey } from '../explore/commands.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import type { Activation } from '../interpreter/scope.js';
 import { leavesOf } from '../interpreter/values.js';
@@ -11,7 +12,6 @@ import { functionName, nodesWithin } from '../syntax.js';
 import { noticesContention } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { isKeyPassedOn } from './look-alikes.js';
-import { namesKey } from './trace-queries.js';
 
 /** True if the key is spelt by a caller of the function that sets it. That function's name says nothing about this key. */
 export const isSetThroughHelper = (keyState: KeyState): boolean =>

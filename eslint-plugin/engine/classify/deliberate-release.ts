@@ -1,14 +1,8 @@
 /** Decides whether a command is meant to remove a lock whoever holds it. Such a command needs no owner check. */
+import { comparesToken, creationKind, scansKeys } from '../explore/commands.js';
 import { guardsCommand } from '../explore/control-dependence.js';
-import {
-  comparesToken,
-  creationKind,
-  isAfterScan,
-  isForcedOnRequest,
-  scansKeys,
-  stepIndexOf,
-} from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
+import { isAfterScan, stepIndexOf } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import {
   isBreakName,
@@ -22,15 +16,16 @@ import {
   isTakeoverName,
   namesLockKey,
 } from '../knowledge/vocabulary.js';
+import { isForcedOnRequest } from '../lock/competitor.js';
+import { listAcquisitions, type KeyOnPath } from '../lock/key-on-path.js';
+import { commandsWith } from '../lock/uses.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { hasCall, isOfRefusedCall } from './behaviour.js';
 import type { Facts } from './facts.js';
-import { listAcquisitions, type KeyOnPath } from './key-on-path.js';
 import { releaserName } from './names.js';
 import { isOperatorScript } from './operator-script.js';
-import { commandsWith } from './trace-queries.js';
 
 /** @param traces the file's other paths, which show how the lock is normally released */
 export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {

@@ -1,11 +1,13 @@
 /** The observations that the evidence table is written in. Those that need a replay are computed on first use. */
 import { mayBeLock } from '../explore/candidates.js';
-import { runContended, type ContendedRun } from '../explore/contended-run.js';
-import { creationKind, hasEffect, readsKey, type KeyUse } from '../explore/key-context.js';
+import { creationKind, readsKey } from '../explore/commands.js';
 import { replyComparisonOf } from '../explore/reply-flow.js';
+import { isSameRequest } from '../explore/trace-queries.js';
+import { runContended, type ContendedRun } from '../lock/contended-run.js';
+import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.js';
+import { hasEffect, type KeyUse } from '../lock/uses.js';
 import type { EffectKind } from '../models/redis/server.js';
-import { comparesOwner, isSameRequest } from './behaviour.js';
-import { mutationsOf, type KeyOnPath } from './key-on-path.js';
+import { comparesOwner } from './behaviour.js';
 import { collectNames, type NameFacts } from './names.js';
 
 export interface Facts extends KeyOnPath {

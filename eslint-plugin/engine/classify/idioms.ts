@@ -1,15 +1,12 @@
 /** The compound conditions of the evidence table, each named after the idiom that it recognises. */
+import { entryOf } from '../explore/call-stack.js';
 import { mayBeLock, mayStandForAcquire, readsReply, storesCallResult } from '../explore/candidates.js';
+import { comparesToken, initialValue } from '../explore/commands.js';
 import { readsValue } from '../explore/control-dependence.js';
-import {
-  comparesToken,
-  entryOf,
-  hasEffect,
-  initialValue,
-  isCompareAndDelete,
-} from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
+import { listUnreached } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
+import { passesToCall } from '../explore/trace-queries.js';
 import { isParameter } from '../interpreter/values.js';
 import {
   hasLockSegment,
@@ -19,6 +16,15 @@ import {
   isRenewName,
   namesLockKey,
 } from '../knowledge/vocabulary.js';
+import {
+  containsFreshRandom,
+  storesFlag,
+  storesHeartbeat,
+  storesOwner,
+  storesUnreadToken,
+} from '../lock/stored-value.js';
+import { tracesWithKey } from '../lock/trace-index.js';
+import { hasEffect, isCompareAndDelete } from '../lock/uses.js';
 import { msOfTtl } from '../models/redis/commands.js';
 import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import { isInFinally } from '../syntax.js';
@@ -38,20 +44,11 @@ import type { Facts } from './facts.js';
 import { isDocument, isKeyPassedOn, isReplacedAtEnd, isReplacedByResult } from './look-alikes.js';
 import { hasLockingCaller, isReadAsLock, isSetByLockFunction, releaserName } from './names.js';
 import {
-  containsFreshRandom,
-  storesFlag,
-  storesHeartbeat,
-  storesOwner,
-  storesUnreadToken,
-} from './stored-value.js';
-import {
   isDeletedInFinally,
   isDeletedOnlyInCatch,
   isKeptAfterWork,
   isReleasedAfterWork,
 } from './success-path.js';
-import { tracesWithKey } from './trace-index.js';
-import { listUnreached, passesToCall } from './trace-queries.js';
 
 /** One request stores a fresh token with NX and later compares it. */
 export const isOwnedByRequest = (facts: Facts): boolean =>

@@ -1,14 +1,15 @@
 /** Finds the keys on the explored paths and classifies each with the evidence table. */
-import { withLockBudget } from '../explore/budget.js';
 import { annotationOf, matchesSetting } from '../explore/candidates.js';
+import { comparesToken, creationKind } from '../explore/commands.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import type { Paths } from '../explore/index.js';
-import { comparesToken, creationKind } from '../explore/key-context.js';
 import { callerNames, isPassThrough } from '../explore/names.js';
+import { withLockBudget } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import type { AnalysisContext, Trace } from '../explore/trace.js';
 import { hasLockWord } from '../knowledge/vocabulary.js';
+import { commandsOn, keyOnPath, mutationsOf, type KeyOnPath } from '../lock/key-on-path.js';
 import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -17,7 +18,6 @@ import { isDeliberateRelease } from './deliberate-release.js';
 import type { Classification } from './evidence.js';
 import { collectFacts } from './facts.js';
 import { isHold } from './holds.js';
-import { commandsOn, keyOnPath, mutationsOf, type KeyOnPath } from './key-on-path.js';
 import { isOtherWriteOfScript } from './script-writes.js';
 import { classify } from './table.js';
 

@@ -1,11 +1,16 @@
 /** Finds the requests that come to a key after the one that has acquired it, and runs each as the key's owner. */
-import { callStack, stepIndexOf, usesOf, type KeyUse } from '../explore/key-context.js';
+import { callStack, enclosingHandler, entryCallOf } from '../explore/call-stack.js';
+import { execute } from '../explore/execute.js';
 import { callerNames } from '../explore/names.js';
+import { flipBranch } from '../explore/plan.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
-import { execute, flipBranch, type Trace } from '../explore/trace.js';
+import { isSettled, readComparison, stepIndexOf } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
 import { identifiersIn } from '../interpreter/facts.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { isCancellationName, isReleaseName, isStopName } from '../knowledge/vocabulary.js';
+import { tracesWithKey } from '../lock/trace-index.js';
+import { listKeyUses, type KeyUse } from '../lock/uses.js';
 import {
   isSpecificPattern,
   mayAlias,
@@ -15,9 +20,6 @@ import {
 } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState, PreheldKey } from '../models/redis/server.js';
 import { nodesWithin } from '../syntax.js';
-import { enclosingHandler } from './behaviour.js';
-import { tracesWithKey } from './trace-index.js';
-import { entryCallOf, isSettled, readComparison } from './trace-queries.js';
 
 export interface LaterRequest {
   /** The run in which the key is still the owner's. */
@@ -118,7 +120,7 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
       );
       if (!first || !keyState) return [];
       const sent = own.commands.slice(first.number).filter((other) => isInSameHandler(other, first));
-      const uses = usesOf(own, keyState).filter((use) => sent.includes(use.command));
+      const uses = listKeyUses(own, keyState).filter((use) => sent.includes(use.command));
       return { trace: own, keyState, first, commands: sent, uses };
     });
 }

@@ -1,36 +1,34 @@
 /** Evidence against a lock: caches, counters, records and codes are set and deleted with the same commands. */
+import { callStack } from '../explore/call-stack.js';
 import { isToken, readsReply } from '../explore/candidates.js';
+import { comparesToken, creationKind, initialValue, readsKey, valueArgument } from '../explore/commands.js';
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
-import {
-  callStack,
-  comparesToken,
-  creationKind,
-  initialValue,
-  readBeforeAcquire,
-  readsKey,
-  stepIndexOf,
-  usesOf,
-  valueArgument,
-  type KeyUse,
-} from '../explore/key-context.js';
 import { callerNames, isCalledLockKey, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
 import { settledResult } from '../explore/reply-flow.js';
+import {
+  commandsOfStep,
+  listTestsOf,
+  passesToCall,
+  readBeforeAcquire,
+  stepIndexOf,
+  stepOf,
+} from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, isClock, leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isLockedState, isSendName, isTimeName, isTokenName } from '../knowledge/vocabulary.js';
+import { replayExpiry } from '../lock/key-on-path.js';
+import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from '../lock/stored-value.js';
+import { tracesWithKey } from '../lock/trace-index.js';
+import { commandsWith, listKeyUses, type KeyUse } from '../lock/uses.js';
 import { isImmediate } from '../models/redis/commands.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { isResultDiscarded, lastName, type Node } from '../syntax.js';
 import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
 import type { Facts } from './facts.js';
-import { replayExpiry } from './key-on-path.js';
 import { hasLockingCaller } from './names.js';
-import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from './stored-value.js';
-import { tracesWithKey } from './trace-index.js';
-import { commandsOfStep, commandsWith, listTestsOf, passesToCall, stepOf } from './trace-queries.js';
 
 /** True if the stored value is read back and passed to other code, like a price or a ticket. */
 export function isValueUsed({ baselineTrace, uses, keyState }: Facts): boolean {
@@ -154,7 +152,7 @@ function isUsedAsNumber({ pattern }: KeyState, traces: readonly Trace[]): boolea
 
 /** A value that the same request deletes again is progress information, not a result. */
 const isDeletedAfter = (command: Command, written: KeyState, trace: Trace): boolean =>
-  commandsWith(usesOf(trace, written), 'delete').some(
+  commandsWith(listKeyUses(trace, written), 'delete').some(
     (deletion) => deletion.number > command.number && !isInOtherHandler(deletion, command),
   );
 

@@ -1,7 +1,7 @@
 /** Name heuristics: what the key and the functions on its call stacks are called. */
-import { readBeforeAcquire, type KeyUse } from '../explore/key-context.js';
 import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from '../explore/names.js';
 import { localSite } from '../explore/sites.js';
+import { readBeforeAcquire } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
@@ -21,10 +21,11 @@ import {
   isStartAndEnd,
   namesLockKey,
 } from '../knowledge/vocabulary.js';
+import type { KeyOnPath } from '../lock/key-on-path.js';
+import type { KeyUse } from '../lock/uses.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 import { consumerOf, lastName } from '../syntax.js';
-import type { KeyOnPath } from './key-on-path.js';
 
 export interface NameFacts {
   /** A lock word occurs in the key, the value or a function. */

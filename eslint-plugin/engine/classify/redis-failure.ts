@@ -1,7 +1,7 @@
 /** Recognises a lock without a release by what it does when Redis fails. */
-import { listGuardedCalls } from '../explore/contended-run.js';
 import { catchAround } from '../explore/failures.js';
 import { localSite } from '../explore/sites.js';
+import { listGuardedCalls } from '../lock/contended-run.js';
 import type { Facts } from './facts.js';
 import { hasLockingCaller } from './names.js';
 

@@ -1,7 +1,7 @@
 /** Tells a script's acquire from its other writes. */
-import { runContended } from '../explore/contended-run.js';
-import { creationKind, readsKey } from '../explore/key-context.js';
-import type { KeyOnPath } from './key-on-path.js';
+import { creationKind, readsKey } from '../explore/commands.js';
+import { runContended } from '../lock/contended-run.js';
+import type { KeyOnPath } from '../lock/key-on-path.js';
 
 export const isOtherWriteOfScript = (key: KeyOnPath): boolean => isWaiterNote(key) || updatesExistingKey(key);
 

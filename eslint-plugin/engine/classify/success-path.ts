@@ -1,10 +1,16 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
-import { callStack, hasSameCalls, listSites } from '../explore/key-context.js';
+import { callStack, hasSameCalls, listSites } from '../explore/call-stack.js';
+import { actsOn } from '../explore/commands.js';
+import { flipBranch } from '../explore/plan.js';
 import { blameSite } from '../explore/sites.js';
-import { flipBranch, type Trace } from '../explore/trace.js';
+import { isSettled } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, type Value } from '../interpreter/values.js';
 import { isFailureHandlerName } from '../knowledge/vocabulary.js';
+import { isOfHolder } from '../lock/key-on-path.js';
+import { tracesWithKey } from '../lock/trace-index.js';
+import { commandsWith } from '../lock/uses.js';
 import { msOfTtl } from '../models/redis/commands.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import {
@@ -17,10 +23,7 @@ import {
   type Node,
   type TSESTree,
 } from '../syntax.js';
-import { isOfHolder } from './behaviour.js';
 import type { Facts } from './facts.js';
-import { tracesWithKey } from './trace-index.js';
-import { actsOn, commandsWith, isSettled } from './trace-queries.js';
 
 export const isInCatch = (site: Node): boolean =>
   ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);

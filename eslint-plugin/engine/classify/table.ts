@@ -3,8 +3,9 @@
  * checked. The first matching row decides: the user's declarations, then behaviour, then names.
  */
 import { annotationOf, isToken, matchesSetting, mayBeLock } from '../explore/candidates.js';
-import { isCompareAndDelete } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
+import { containsFreshRandom, storesFlag, storesHeartbeat } from '../lock/stored-value.js';
+import { isCompareAndDelete } from '../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { isAcquiredElsewhere, isUnlockFunction } from './acquired-elsewhere.js';
 import {
@@ -78,7 +79,6 @@ import {
 import { hasLockingCaller, isSetNxWrapper } from './names.js';
 import { worksWhenRedisFails } from './redis-failure.js';
 import { isResetWithState } from './state-claim.js';
-import { containsFreshRandom, storesFlag, storesHeartbeat } from './stored-value.js';
 import {
   hasOnlyFailingPaths,
   isCutShortAfterWork,
@@ -90,7 +90,7 @@ import {
 
 type Row = readonly [verdict: Verdict, name: EvidenceName, applies: (facts: Facts) => boolean];
 
-interface Section {
+interface RowGroup {
   readonly rows: readonly Row[];
   readonly otherwise: readonly [Verdict, EvidenceName];
 }
@@ -135,7 +135,7 @@ const PAIRED: readonly Row[] = [
 ];
 
 /** A conditional acquire that the same request deletes or renews, though not plainly after successful work. */
-const ONE_REQUEST: Section = {
+const ONE_REQUEST: RowGroup = {
   rows: [
     ...PAIRED,
     ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
@@ -154,7 +154,7 @@ const ONE_REQUEST: Section = {
 };
 
 /** A conditional acquire that another function deletes or renews. The work between them is not visible. */
-const TWO_FUNCTIONS: Section = {
+const TWO_FUNCTIONS: RowGroup = {
   rows: [
     ...PAIRED,
     ['confirmed', 'ownerCompared', (f) => releasesWithToken(f) && !isOneTimeCode(f)],
@@ -179,7 +179,7 @@ const TWO_FUNCTIONS: Section = {
 };
 
 /** A plain SET, which is usually a cache. */
-const WITHOUT_NX: Section = {
+const WITHOUT_NX: RowGroup = {
   rows: [
     ['notALock', 'storesData', isLastingHash],
     ...PAIRED,
@@ -212,7 +212,7 @@ const hasSignOfRelease = (facts: Facts): boolean =>
   );
 
 /** A key that this file sets, and neither deletes nor renews. */
-const ACQUIRE_ONLY: Section = {
+const ACQUIRE_ONLY: RowGroup = {
   rows: [
     ['notALock', 'storesData', isLastingHash],
     ['confirmed', 'excludesCompetitor', guardsWorkWithoutNx],
@@ -243,7 +243,7 @@ const ACQUIRE_ONLY: Section = {
 };
 
 /** A key that a function deletes or renews without having set it. */
-const RELEASE_ONLY: Section = {
+const RELEASE_ONLY: RowGroup = {
   rows: [
     ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock && !isClearedByNonHolder(f)],
     ['confirmed', 'pairedRelease', (f) => isUnlockFunction(f.baselineTrace, f.traces)],
@@ -256,7 +256,7 @@ const RELEASE_ONLY: Section = {
   otherwise: ['undecided', 'noAcquireFound'],
 };
 
-function sectionFor({ keyState, mutations, creation, inOneRequest }: Facts): Section {
+function sectionFor({ keyState, mutations, creation, inOneRequest }: Facts): RowGroup {
   if (isAcquiredElsewhere(keyState)) return RELEASE_ONLY;
   if (mutations.length === 0) return ACQUIRE_ONLY;
   if (creation === 'write') return WITHOUT_NX;

@@ -4,7 +4,8 @@ import { commandSpec, TTL_OPTIONS } from '../knowledge/commands.js';
 import { wordOf } from '../models/redis/arguments.js';
 import type { Command } from '../models/redis/server.js';
 import { propertyName, unwrapExpression, type Node } from '../syntax.js';
-import { callStack, comparesToken } from './key-context.js';
+import { callStack } from './call-stack.js';
+import { comparesToken } from './commands.js';
 
 export interface CommandArguments {
   readonly key: Node | null;

@@ -4,17 +4,21 @@ import { leavesOf, type Value } from '../interpreter/values.js';
 import { queriesOf, someInput } from '../models/databases/queries.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { callStack, hasEffect, usesOf } from './key-context.js';
+import { callStack } from './call-stack.js';
 import { isLockCandidate } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
+import { listCommandsAfterAcquire } from './trace-queries.js';
 import type { Trace } from './trace.js';
+
+const deletes = ({ effects }: Command, held: KeyState): boolean =>
+  effects.some(({ kind, keyState }) => kind === 'delete' && keyState === held);
 
 /** The innermost call of a critical section that sends every command on a key, its release among them. */
 export function findSectionCall(trace: Trace, keyState: KeyState): Activation | undefined {
-  const uses = usesOf(trace, keyState);
-  if (!uses.some((use) => hasEffect(use, 'delete'))) return undefined;
+  const commands = listCommandsAfterAcquire(trace, keyState);
+  if (!commands.some((command) => deletes(command, keyState))) return undefined;
   return callStack(keyState.acquire).find(
-    (call) => isSection(call) && uses.every(({ command }) => callStack(command).includes(call)),
+    (call) => isSection(call) && commands.every((command) => callStack(command).includes(call)),
   );
 }
 
@@ -46,7 +50,7 @@ export function isSectionOfOtherFile(trace: Trace, keyState: KeyState): boolean 
   const calls = listForeignCalls(keyState.acquire);
   const [call, pattern] = [calls.at(-1), sharedPattern(keyState.pattern)];
   if (!call || pattern === null || trace.context.hasThreads) return false;
-  const uses = usesOf(trace, keyState);
+  const commands = listCommandsAfterAcquire(trace, keyState);
   const isInKey = (value: Value): boolean =>
     value.kind === 'constant' && value.value !== '' && pattern.includes(String(value.value));
   const given = [...call.args, ...call.args.flatMap(leavesOf)];
@@ -56,8 +60,8 @@ export function isSectionOfOtherFile(trace: Trace, keyState: KeyState): boolean 
     calls.some(hasWork) &&
     !given.some(isWork) &&
     ![...given, ...leavesOf(call.self)].some(isInKey) &&
-    uses.every(({ command }) => listForeignCalls(command).includes(call)) &&
-    (trace.run.isTruncated || uses.some((use) => hasEffect(use, 'delete')))
+    commands.every((command) => listForeignCalls(command).includes(call)) &&
+    (trace.run.isTruncated || commands.some((command) => deletes(command, keyState)))
   );
 }
 

@@ -1,11 +1,11 @@
 /** Finds the code that uses a function or a variable, in any file, as entries. Names only select that code: a run shows what it does. */
 import { declaredBy } from '../interpreter/definitions.js';
 import type { SourceFile } from '../interpreter/files.js';
+import type { Flow } from '../interpreter/flow.js';
 import { start } from '../interpreter/promises.js';
+import type { Scope } from '../interpreter/scope.js';
 import { executeStatement } from '../interpreter/statements.js';
 import { UNDEFINED } from '../interpreter/values.js';
-import type { Flow } from '../interpreter/flow.js';
-import type { Scope } from '../interpreter/scope.js';
 import { defineScan } from '../scans.js';
 import {
   ancestorsOf,
@@ -21,8 +21,9 @@ import {
   type Statement,
 } from '../syntax.js';
 import { createEntry, findEntries, type Entry } from './entries.js';
+import { startRun } from './execute.js';
 import { lastSegment } from './path.js';
-import { startRun, type AnalysisContext } from './trace.js';
+import type { AnalysisContext } from './trace.js';
 
 /** A function, variable or field, and the file that declares it. */
 export interface Subject {

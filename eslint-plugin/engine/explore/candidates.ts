@@ -4,10 +4,11 @@ import { hasLockWord, isAcquireName, isLockFunctionName } from '../knowledge/voc
 import { isIgnored } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { consumerOf, isOfType } from '../syntax.js';
-import { creationKind, readBeforeAcquire } from './key-context.js';
+import { creationKind } from './commands.js';
 import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from './names.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { blameSite } from './sites.js';
+import { readBeforeAcquire } from './trace-queries.js';
 import type { Trace } from './trace.js';
 
 /** A plain SET is a cache, unless the key is read first, the reply is used, or a name suggests a lock. */

@@ -14,12 +14,14 @@ import {
 } from '../syntax.js';
 import { findSectionCall, passesRecordTo } from './called-sections.js';
 import { mayBeLock } from './candidates.js';
+import { comparesToken, creationKind } from './commands.js';
 import type { Entry } from './entries.js';
-import { comparesToken, creationKind } from './key-context.js';
+import { execute } from './execute.js';
 import { forwardsCommand, unreachedBy, withEntryBudget, type Path } from './path.js';
+import { flipBranch } from './plan.js';
 import type { Prescan } from './prescan/index.js';
 import { scanOf } from './prescan/scanned-files.js';
-import { execute, flipBranch, type AnalysisContext, type Trace } from './trace.js';
+import type { AnalysisContext, Trace } from './trace.js';
 
 /** Branches flipped per entry, one at a time. */
 const MAX_FLIPS = 10;

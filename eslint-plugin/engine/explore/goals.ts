@@ -15,12 +15,14 @@ import {
   type Node,
   type TSESTree,
 } from '../syntax.js';
+import { execute } from './execute.js';
 import { lastCallCaughtBy } from './failures.js';
 import { isLockCandidate, reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
-import { scanOf } from './prescan/scanned-files.js';
+import { flipBranch, type Plan } from './plan.js';
 import { receivesLockKey } from './prescan/named-keys.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { localSite } from './sites.js';
-import { execute, flipBranch, type AnalysisContext, type Plan, type Trace } from './trace.js';
+import type { AnalysisContext, Trace } from './trace.js';
 
 /** Goals per entry. A visible lock operation counts only if the search for it fails. */
 const MAX_TRIES = 3;

@@ -1,18 +1,20 @@
 /** Explores a file: each entry on its default path, with single branches flipped, towards unreached calls, and in pairs. */
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { nodesBetween, nodesWithin, type Node } from '../syntax.js';
+import { callStack } from './call-stack.js';
 import { onlyStartsSections } from './called-sections.js';
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
+import { execute, startRun } from './execute.js';
 import { flippedPaths } from './flips.js';
 import { pathsThroughHelpers, pathsToExits, pathsToUnreached } from './goals.js';
 import { blockEntries, enclosingLockMethods } from './inner-entries.js';
-import { callStack } from './key-context.js';
 import { supplyOmittedTokens } from './omitted-tokens.js';
 import { explorePairs } from './pairs.js';
 import { unreachedBy, type Path } from './path.js';
+import type { Plan } from './plan.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { returnedBy } from './returned.js';
-import { execute, startRun, type AnalysisContext, type Plan, type Trace } from './trace.js';
+import type { AnalysisContext, Trace } from './trace.js';
 
 /** Shared by the entries that show no sign of a lock. */
 const STEPS_FOR_CACHE_ENTRIES = 3_000;

@@ -7,6 +7,7 @@ import { isModelledCommand } from '../knowledge/commands.js';
 import { isForceFlag, isGenericName, isLockKeyName, isLockKeyPart } from '../knowledge/vocabulary.js';
 import { causes, type Command, type KeyState } from '../models/redis/server.js';
 import { functionName, isFunction, lastName, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
+import { rootOf } from './call-stack.js';
 import type { Trace } from './trace.js';
 
 /** The names of the functions that a command runs in, from the inside out. */
@@ -45,9 +46,6 @@ export function selectOwnNames(
   const foreign = new Set(commands.filter(takesOtherLock).flatMap(callerNames));
   return names.filter((name) => !foreign.has(name.slice(name.lastIndexOf('.') + 1)));
 }
-
-/** The call of the entry. */
-export const rootOf = (call: Activation): Activation => (call.caller?.caller ? rootOf(call.caller) : call);
 
 /** The caller; for a callback such as the `work` of `withLock(key, work)` or `withLock({ key, work })`, the function that passed it. */
 function logicalCaller({ fn, caller }: Activation): Activation | null {

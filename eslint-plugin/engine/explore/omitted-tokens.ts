@@ -11,8 +11,9 @@ import { OMITTED } from '../interpreter/steering.js';
 import { derivesFrom } from '../interpreter/values.js';
 import { causes } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
+import { execute } from './execute.js';
 import { isLockCandidate, unreachedBy, withEntryBudget, type Path } from './path.js';
-import { execute, type AnalysisContext, type Trace } from './trace.js';
+import type { AnalysisContext, Trace } from './trace.js';
 
 /** Replaces each path through such a call by its completed run, so that the other checks see the lock as it is meant. */
 export function supplyOmittedTokens(known: readonly Path[], context: AnalysisContext): readonly Path[] {

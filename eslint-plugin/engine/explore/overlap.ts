@@ -11,33 +11,8 @@ import { ignoreThrown } from '../interpreter/flow.js';
 import type { Run } from '../interpreter/run.js';
 import type { Request } from '../interpreter/values.js';
 import type { KeyState, Server } from '../models/redis/server.js';
-import { callStack } from './key-context.js';
-import type { Plan, Step } from './trace.js';
-
-/** Another meeting than the one above, for the race of an ordering defect. */
-export interface Arrival {
-  /** B starts when A next waits after the event with this index. */
-  readonly after: number;
-  readonly expires: boolean;
-  /** True if B runs to its end before A goes on. */
-  readonly finishes: boolean;
-}
-
-export interface Overlap {
-  /** The number of A's acquire. */
-  readonly acquire: number;
-  /** What B repeats: the outside call at this depth of the acquire's call stack, or the steps from this index on. */
-  readonly repeats: { readonly depth: number; readonly arrival?: Arrival } | { readonly step: number };
-  /** The ids of the inputs for which B receives another value than A. */
-  readonly distinct: ReadonlySet<string>;
-}
-
-/** Other code of A's process, such as a shutdown hook or a timer, that runs while A works. A is not resumed. */
-export interface Meanwhile extends Pick<Overlap, 'acquire'> {
-  readonly step: Step;
-  /** The path that runs the step on its own. */
-  readonly from: Plan;
-}
+import { callStack } from './call-stack.js';
+import type { Overlap } from './plan.js';
 
 /** The key that a request acquired at A's call site, whether or not it still holds it. */
 export function keyOfRequest(

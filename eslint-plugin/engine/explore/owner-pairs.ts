@@ -2,11 +2,13 @@
 import type { Branch } from '../interpreter/run.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { withLockBudget } from './budget.js';
 import { mayStandForAcquire, readsReply } from './candidates.js';
+import { comparesToken, creationKind } from './commands.js';
 import { readsValue } from './control-dependence.js';
-import { comparesToken, creationKind } from './key-context.js';
-import { execute, flipBranch, type Trace } from './trace.js';
+import { execute } from './execute.js';
+import { withLockBudget } from './path.js';
+import { flipBranch } from './plan.js';
+import type { Trace } from './trace.js';
 
 /** With more branches before it, a SET counts as that of a general wrapper. */
 const MAX_BRANCHES = 4;

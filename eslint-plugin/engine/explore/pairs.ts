@@ -17,17 +17,25 @@ import {
 } from '../models/redis/keys.js';
 import { causes, keysWith, type Command, type Effect, type KeyState } from '../models/redis/server.js';
 import { calledName, isFunction, lastName, nodesWithin, type Node } from '../syntax.js';
-import { withLockBudget } from './budget.js';
 import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.js';
+import { comparesToken, creationKind } from './commands.js';
 import { readsValue } from './control-dependence.js';
-import { comparesToken, creationKind } from './key-context.js';
+import { execute } from './execute.js';
+import type { KeySource } from './host.js';
 import { isCalledLockKey, isPassThrough } from './names.js';
 import { checksOwnerOf, isReleasedByScript } from './owner-pairs.js';
-import { forwardsCommand, isLockCandidate, lastSegment, unreachedBy, type Path } from './path.js';
+import {
+  forwardsCommand,
+  isLockCandidate,
+  lastSegment,
+  unreachedBy,
+  withLockBudget,
+  type Path,
+} from './path.js';
+import type { Plan, Step } from './plan.js';
 import { scanOf } from './prescan/scanned-files.js';
-import type { KeySource } from './receivers.js';
 import { localSite } from './sites.js';
-import { execute, type AnalysisContext, type Plan, type Step, type Trace } from './trace.js';
+import type { AnalysisContext, Trace } from './trace.js';
 
 /** Limits for the pairs that are not essential to any lock. */
 const MAX_OTHER_PAIRS = 24;

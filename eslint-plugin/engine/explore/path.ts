@@ -3,10 +3,11 @@ import { canonicalName } from '../knowledge/command-aliases.js';
 import { hasLockWord } from '../knowledge/vocabulary.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { nodesWithin, type Node } from '../syntax.js';
+import { creationKind } from './commands.js';
 import type { Entry } from './entries.js';
-import { creationKind } from './key-context.js';
 import { scanOf } from './prescan/scanned-files.js';
-import type { Trace } from './trace.js';
+import { localSite } from './sites.js';
+import type { AnalysisContext, Trace } from './trace.js';
 
 export interface Path {
   readonly entry: Entry;
@@ -62,3 +63,22 @@ export function withEntryBudget<Result>(
 /** True if a key was written conditionally, or is named as a lock. */
 export const isLockCandidate = (keyState: KeyState): boolean =>
   creationKind(keyState) === 'acquire' || hasLockWord(keyState.pattern);
+
+const STEPS_PER_LOCK = 60_000;
+
+/** Runs `work` at the expense of one lock. If that lock's budget is spent, records a gap instead. */
+export function withLockBudget<Result>(
+  { budget }: AnalysisContext,
+  keyState: KeyState,
+  work: () => Result,
+): Result | undefined {
+  const account = `${localSite(keyState.acquire).range[0]} ${keyState.pattern}`;
+  const done = budget.spend(account, STEPS_PER_LOCK, () => ({ result: work() }));
+  if (!done) budget.exhausted.push(keyState);
+  return done?.result;
+}
+
+export function listUnreached(traces: readonly Trace[], calls: readonly Node[]): Node[] {
+  const paths = traces.map((trace) => ({ trace }));
+  return unreachedBy(paths, calls);
+}

@@ -7,18 +7,9 @@ import type { Module } from '../interpreter/module.js';
 import { listOf, UNDEFINED, type Value } from '../interpreter/values.js';
 import type { Environment } from '../models/index.js';
 import { isFunction } from '../syntax.js';
-import { startStep, type StepResult } from './steps.js';
-import type { Step } from './trace.js';
-
-export interface Process {
-  readonly ticks: number;
-  /** True for a variable or field that starts with its initial value. The others may have been set by code that is not run. */
-  readonly isInitial: (name: string) => boolean;
-  /** The tick before which the process's keys expire, and B acquires them. */
-  readonly takeoverAt?: number;
-  /** The step that ends the process, before its exit hooks run. No step is called again from that tick on. */
-  readonly stop?: { readonly at: number; readonly step: Step | null };
-}
+import type { Process, Step } from './plan.js';
+import { startStep } from './steps.js';
+import type { StepResult } from './trace.js';
 
 /** @returns one result for each tick, whose value lists what the steps have returned in it */
 export function runProcess(

@@ -9,44 +9,12 @@ import { canonicalName } from '../knowledge/command-aliases.js';
 import { isModelledCommand } from '../knowledge/commands.js';
 import { isLibrary } from '../knowledge/libraries.js';
 import { importsClient } from '../models/redis/packages.js';
-import {
-  childrenOf,
-  functionAround,
-  nodesWithin,
-  propertyName,
-  type FunctionNode,
-  type Node,
-} from '../syntax.js';
-import { scanOf } from './prescan/scanned-files.js';
+import { defineScan } from '../scans.js';
+import { childrenOf, functionAround, nodesWithin, propertyName, type Node } from '../syntax.js';
+import type { Owner, ReceiverHost } from './host.js';
 import { bindingsIn, importsOf } from './prescan/module-bindings.js';
 import { setsIfAbsent } from './prescan/roles.js';
-import { defineScan } from '../scans.js';
-
-/** A top-level class, or without a name the file's object literal with the method. It holds no node, so it also fits an edited file. */
-export interface Owner {
-  /** A specifier, relative to the file of the call; null for that file. */
-  readonly source: string | null;
-  readonly name: string | null;
-}
-
-/** A class followed by its superclasses, or an object literal alone. */
-export type Lineage = readonly Owner[];
-
-/** The pattern of a key, or the parameter through which callers pass it. */
-export type KeySource = string | { readonly fn: FunctionNode; readonly index: number };
-
-/** What the project knows about the targets of calls, and about what their callers pass. */
-export interface ReceiverHost {
-  readonly libraryOf: (receiver: Node, method: string) => string | null;
-  /** What the receiver may be, by one source of evidence after another. */
-  readonly candidatesOf: (receiver: Node, method: string) => Iterable<readonly Lineage[]>;
-  /** For a receiver of no known class, the owners of the method in the files that import the receiver's; for `this`, also mixins. */
-  readonly providersOf: (receiver: Node, method: string) => readonly Owner[];
-  /** True if two keys are never the same, whichever caller passes them. */
-  readonly areDifferentKeys: (one: KeySource, other: KeySource) => boolean;
-  /** True if the file uses a callee as it would use a lock helper of the project, and nothing says that it is something else. */
-  readonly resemblesHelper: (callee: Node) => boolean;
-}
+import { scanOf } from './prescan/scanned-files.js';
 
 type ProjectReceiver =
   { readonly file: SourceFile; readonly name: string } | { readonly file: SourceFile; readonly object: Node };

@@ -28,21 +28,16 @@ import {
   type Node,
   type Program,
 } from '../syntax.js';
+import { callStack } from './call-stack.js';
 import { singletonAt } from './inner-entries.js';
-import { callStack } from './key-context.js';
 import { isLockCandidate } from './path.js';
+import type { Plan } from './plan.js';
 import { isConstant } from './prescan/constant-exports.js';
 import { passesGlobFor, sendsScan } from './prescan/purges.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
 import { haveSameClass } from './returned.js';
-import type { AnalysisContext, Plan } from './trace.js';
-
-/** A lock operation whose code or script comes from a module that was not read. */
-export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
-  readonly source: string;
-  readonly pattern: string | null;
-}
+import type { AnalysisContext, OpaqueCall } from './trace.js';
 
 export class GuidedEnvironment extends Environment implements Externals {
   readonly opaqueCalls: OpaqueCall[] = [];

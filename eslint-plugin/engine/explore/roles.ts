@@ -3,7 +3,7 @@ import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { commandSpec, roleOfKind, type Role } from '../knowledge/commands.js';
 import type { Command, Effect, EffectKind } from '../models/redis/server.js';
 import { consumerOf } from '../syntax.js';
-import { entryOf } from './key-context.js';
+import { entryOf } from './call-stack.js';
 
 /** @param effect one of the command's effects; a script's other effects on the same key count too */
 export function roleOf(command: Command, { key, keyState }: Effect): Role {

@@ -12,7 +12,8 @@ import {
 import { isSuffixOf, patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, functionName, receiverName, type Node } from '../syntax.js';
-import { callStack, comparesToken } from './key-context.js';
+import { callStack } from './call-stack.js';
+import { comparesToken } from './commands.js';
 import { isPassThrough } from './names.js';
 import { scanOf } from './prescan/scanned-files.js';
 

@@ -13,15 +13,8 @@ import type { Environment } from '../models/index.js';
 import type { Server } from '../models/redis/server.js';
 import type { Entry } from './entries.js';
 import { interruptWork, isAtWork, keyOfRequest } from './overlap.js';
-import type { Plan, ReturnedStep, Step } from './trace.js';
-
-export interface StepResult {
-  /** The step's index ranges in the trace's events and commands, with exclusive ends. */
-  readonly events: readonly [number, number];
-  readonly commands: readonly [number, number];
-  readonly result: Value;
-  readonly threw: boolean;
-}
+import type { Plan, ReturnedStep, Step } from './plan.js';
+import type { StepResult } from './trace.js';
 
 export function runSteps(
   { steps, overlap, meanwhile }: Plan,

@@ -1,10 +1,10 @@
 /** It ends if its holder dies: after every command, a key that is held has a TTL which Redis accepts. */
 import type { Section } from '../checkers/section/section.js';
-import { isSameRequest } from '../classify/behaviour.js';
-import { commandsOn } from '../classify/key-on-path.js';
-import { hasEffect } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
+import { isSameRequest } from '../explore/trace-queries.js';
 import { TTL_OPTIONS } from '../knowledge/commands.js';
+import { commandsOn } from '../lock/key-on-path.js';
+import { hasEffect } from '../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import type { Command, Ttl } from '../models/redis/server.js';
 import type { Invariant, Violation } from './invariant.js';

@@ -1,4 +1,5 @@
 /** It excludes other requests: the work ends while the key is held, and a refused request does none of it. */
+import type { LockContext } from '../checkers/context.js';
 import { isStoppedByAccident } from '../checkers/excludes/accidental-stop.js';
 import { fallsBackAfterCacheMiss } from '../checkers/excludes/cache-fallback.js';
 import { explainWay, withGuardsFollowed } from '../checkers/excludes/contended-acquire.js';
@@ -10,15 +11,19 @@ import {
 } from '../checkers/excludes/refusal.js';
 import { listWaysToWork } from '../checkers/excludes/refused-paths.js';
 import { findHomeOfDroppedWork, findHomeOfInversion } from '../checkers/result/homes.js';
-import { promiseUseOf } from '../checkers/section/promise-use.js';
 import { replayHolder } from '../checkers/section/replays.js';
-import {
-  commonCall,
-  describeOrder,
-  openSection,
-  siteWithin,
-  type Section,
-} from '../checkers/section/section.js';
+import { describeOrder, openSection, type Section } from '../checkers/section/section.js';
+import { isOfRefusedCall, rejectsCompetitor } from '../classify/behaviour.js';
+import { callStack, commonCall, enclosingHandler, hasSameCalls, siteWithin } from '../explore/call-stack.js';
+import { comparesToken, meetsCompetitor } from '../explore/commands.js';
+import { flipBranch } from '../explore/plan.js';
+import { blameSite, localSite } from '../explore/sites.js';
+import { isSettled, stepOf } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
+import { truth } from '../interpreter/values.js';
+import type { AssumptionName } from '../knowledge/basis.js';
+import { runContended } from '../lock/contended-run.js';
+import { promiseUseOf } from '../lock/promise-use.js';
 import {
   isExternal,
   isGivenCallback,
@@ -27,15 +32,7 @@ import {
   mayChangeData,
   selectChanges,
   type Work,
-} from '../checkers/section/work.js';
-import { enclosingHandler, isOfRefusedCall, rejectsCompetitor } from '../classify/behaviour.js';
-import { isSettled, meetsCompetitor, stepOf } from '../classify/trace-queries.js';
-import { runContended } from '../explore/contended-run.js';
-import { callStack, comparesToken, hasSameCalls, type LockContext } from '../explore/key-context.js';
-import { blameSite, localSite } from '../explore/sites.js';
-import { flipBranch, type Trace } from '../explore/trace.js';
-import { truth } from '../interpreter/values.js';
-import type { AssumptionName } from '../knowledge/basis.js';
+} from '../lock/work.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import type { Command } from '../models/redis/server.js';
 import {

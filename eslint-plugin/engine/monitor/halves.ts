@@ -1,9 +1,9 @@
 /** A release is checked without its acquire only if that lies outside the file. A request that makes the token holds the acquire too. */
-import { containsFreshRandom } from '../classify/stored-value.js';
-import { comparesToken, valueArgument } from '../explore/key-context.js';
+import { comparesToken, valueArgument } from '../explore/commands.js';
 import { localSite } from '../explore/sites.js';
 import { derivesFrom } from '../interpreter/values.js';
 import { commandSpec } from '../knowledge/commands.js';
+import { containsFreshRandom } from '../lock/stored-value.js';
 import { causes, type Command } from '../models/redis/server.js';
 import type { Invariant } from './invariant.js';
 

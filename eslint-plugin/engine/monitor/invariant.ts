@@ -1,6 +1,6 @@
 /** What an invariant reads, and what it answers. */
+import type { Report, Witness } from '../checkers/context.js';
 import type { Section } from '../checkers/section/section.js';
-import type { Report, Witness } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { AssumptionName, Caveat, GapName, RunName } from '../knowledge/basis.js';
 import type { Node } from '../syntax.js';

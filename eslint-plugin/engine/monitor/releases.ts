@@ -1,26 +1,30 @@
 /** Its own release succeeds: without faults it removes the key that the acquire has set, also while other requests run. */
+import type { Report } from '../checkers/context.js';
 import {
   describeOtherValue,
   listGuardedReleases,
   offersStoredValue,
 } from '../checkers/releases/other-value.js';
 import { listFailingReleases, pairOperands } from '../checkers/releases/own-release.js';
-import { describeOrder, siteWithin, type Section } from '../checkers/section/section.js';
+import { describeOrder, type Section } from '../checkers/section/section.js';
 import { findReasonNotToOverlap } from '../checkers/spares-successor/two-requests/overlap-rules.js';
 import {
   findRepeatedCall,
   type RepeatedCall,
 } from '../checkers/spares-successor/two-requests/repeated-call.js';
 import { deferToCallers } from '../checkers/spares-successor/two-requests/verdict.js';
-import { isOfHolder, isSameRequest, runsAtExit } from '../classify/behaviour.js';
-import type { KeyOnPath } from '../classify/key-on-path.js';
-import { containsFreshRandom } from '../classify/stored-value.js';
-import { failsToDelete, namesKey, stepOf } from '../classify/trace-queries.js';
-import { comparesToken, hasEffect, initialValue, type Report } from '../explore/key-context.js';
+import { runsAtExit, siteWithin } from '../explore/call-stack.js';
+import { comparesToken, failsToDelete, initialValue, namesKey } from '../explore/commands.js';
+import { execute } from '../explore/execute.js';
 import { keyOfRequest } from '../explore/overlap.js';
+import { flipBranch } from '../explore/plan.js';
 import { localSite } from '../explore/sites.js';
-import { execute, flipBranch, type Trace } from '../explore/trace.js';
+import { isSameRequest, stepOf } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
+import { isOfHolder, type KeyOnPath } from '../lock/key-on-path.js';
+import { containsFreshRandom } from '../lock/stored-value.js';
+import { hasEffect } from '../lock/uses.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';

@@ -4,21 +4,16 @@ import { comparesWithOwnRead } from '../checkers/spares-successor/expired-lease.
 import { findTokenSite } from '../checkers/spares-successor/token-site.js';
 import { makerOf } from '../checkers/spares-successor/token-sources.js';
 import { keepsTokenToItself } from '../checkers/spares-successor/two-requests/release-token.js';
-import { replayExpiry } from '../classify/key-on-path.js';
-import { containsFreshRandom, isSpeltFrom } from '../classify/stored-value.js';
-import {
-  comparesToken,
-  damageToCompetitor,
-  hasEffect,
-  initialValue,
-  isPartOfAcquire,
-  type KeyUse,
-} from '../explore/key-context.js';
+import { comparesToken, initialValue } from '../explore/commands.js';
 import { keyOfRequest } from '../explore/overlap.js';
 import { localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import { hasFresh, type Value } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
+import { damageToCompetitor } from '../lock/competitor.js';
+import { replayExpiry } from '../lock/key-on-path.js';
+import { containsFreshRandom, isSpeltFrom } from '../lock/stored-value.js';
+import { hasEffect, isPartOfAcquire, type KeyUse } from '../lock/uses.js';
 import type { KeyState } from '../models/redis/server.js';
 import { isRepeated, type Invariant, type Outcome } from './invariant.js';
 import { compareTokens } from './token-samples.js';

@@ -3,26 +3,22 @@ import { timeToLive } from '../checkers/ends/time-to-live.js';
 import { isAwaitedChange } from '../checkers/excludes/refusal.js';
 import { isRenewed } from '../checkers/protection/long-wait.js';
 import { combinatorAround } from '../checkers/section/async-calls.js';
-import { isDetached, promiseUseOf } from '../checkers/section/promise-use.js';
 import { areRelated } from '../checkers/section/related-durations.js';
 import { replayHolder } from '../checkers/section/replays.js';
 import {
-  callsBelow,
-  commonCall,
   describeOrder,
   isUnderLock,
-  locateEvent,
   openSection,
   siteIn,
-  sitesBelow,
-  siteWithin,
   type Section,
 } from '../checkers/section/section.js';
-import { isInHelper, listWork, mayChangeData, selectChanges, type Work } from '../checkers/section/work.js';
+import { callsBelow, commonCall, locateEvent, sitesBelow, siteWithin } from '../explore/call-stack.js';
 import { localSite } from '../explore/sites.js';
 import type { Delay } from '../interpreter/run.js';
 import { derivesFrom } from '../interpreter/values.js';
 import { isNamedWrite } from '../knowledge/writes.js';
+import { isDetached, promiseUseOf } from '../lock/promise-use.js';
+import { isInHelper, listWork, mayChangeData, selectChanges, type Work } from '../lock/work.js';
 import { isTimingCall } from '../models/platform.js';
 import { lastName, type Node } from '../syntax.js';
 import type { Invariant, Outcome, Violation } from './invariant.js';

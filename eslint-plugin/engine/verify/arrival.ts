@@ -6,9 +6,11 @@
  *     if (kind === 'book') await claim(desk, token);
  *     if (kind === 'leave') await free(desk, token);
  */
+import { execute } from '../explore/execute.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
-import { stepIndexOf } from '../explore/key-context.js';
-import { execute, flipBranch, type Plan, type Trace } from '../explore/trace.js';
+import { flipBranch, type Plan } from '../explore/plan.js';
+import { stepIndexOf } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
 import type { Command } from '../models/redis/server.js';
 import { pinBranchesUpTo } from '../monitor/exits/steer-to-exit.js';
 import { ancestorsOf, contains, functionAround, type Node } from '../syntax.js';

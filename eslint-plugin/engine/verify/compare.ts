@@ -1,10 +1,13 @@
 /** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
-import { commonCall } from '../checkers/section/section.js';
-import { idOfVariables } from '../classify/stored-value.js';
-import { callStack, isPartOfAcquire, readBeforeAcquire, stepIndexOf } from '../explore/key-context.js';
-import { execute, type Plan, type Trace } from '../explore/trace.js';
+import { callStack, commonCall } from '../explore/call-stack.js';
+import { execute } from '../explore/execute.js';
+import type { Plan } from '../explore/plan.js';
+import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
 import { hasFresh } from '../interpreter/values.js';
+import { idOfVariables } from '../lock/stored-value.js';
+import { isPartOfAcquire } from '../lock/uses.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
 import { causes, causesOnB, keysWith, type Command, type Ttl } from '../models/redis/server.js';
 import { childrenOf, type Node } from '../syntax.js';
@@ -296,13 +299,13 @@ const isFruitless = ({ effects }: Command): boolean =>
   effects.every(({ kind }) => kind === 'read' || kind === 'miss');
 
 /** A key, with the call in which it is acquired and released. */
-interface Section {
+interface LockingCall {
   readonly key: string;
   readonly acquire: Command;
   readonly call: Activation;
 }
 
-const listSections = (commands: readonly Command[]): Section[] =>
+const listSections = (commands: readonly Command[]): LockingCall[] =>
   commands.flatMap((acquire) =>
     keysWith(acquire, 'acquire').flatMap((acquired) => {
       const key = symbolicKeyOf(acquired);
@@ -326,7 +329,7 @@ const listStolenKeys = (commands: readonly Command[]): string[] =>
   );
 
 /** The keys of the sections that run beside the one around a step. How far those have got depends on the number of their awaits. */
-function listKeysOfOthers(sections: readonly Section[], calls: readonly Activation[]): string[] {
+function listKeysOfOthers(sections: readonly LockingCall[], calls: readonly Activation[]): string[] {
   const around = sections.filter(({ call }) => calls.includes(call));
   return sections
     .filter(({ call }) => around.some((own) => own.call.fn === call.fn))

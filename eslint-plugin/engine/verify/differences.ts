@@ -1,6 +1,6 @@
 /** Finds what a fix changes besides its race: the effects of a path, or the other keys of a release. */
 import type { AnalysisResult } from '../checkers/result/findings.js';
-import { comparesToken } from '../explore/key-context.js';
+import { comparesToken } from '../explore/commands.js';
 import type { Trace } from '../explore/trace.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';

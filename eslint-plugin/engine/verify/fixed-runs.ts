@@ -2,20 +2,14 @@
 import { checkPaths } from '../check-paths.js';
 import type { AnalysisResult, Finding, LockOnPath } from '../checkers/result/findings.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import { listUnreached } from '../classify/trace-queries.js';
 import type { Entry } from '../explore/entries.js';
+import { createContext, execute } from '../explore/execute.js';
 import { replayPlans } from '../explore/index.js';
-import { hasEffect } from '../explore/key-context.js';
-import {
-  createContext,
-  execute,
-  withoutFaults,
-  type AnalysisContext,
-  type Host,
-  type Plan,
-  type Trace,
-} from '../explore/trace.js';
+import { listUnreached } from '../explore/path.js';
+import { withoutFaults, type Plan } from '../explore/plan.js';
+import type { AnalysisContext, Host, Trace } from '../explore/trace.js';
 import { defectsWith, type Defect } from '../knowledge/defects.js';
+import { hasEffect } from '../lock/uses.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
 import { listEntries, translatePlan } from './replay.js';
 

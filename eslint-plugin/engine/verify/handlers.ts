@@ -2,8 +2,8 @@
  * One run may serve several requests: a set-up function registers its routes, listeners and jobs, and the interpreter calls them all.
  * A fix changes the number of awaits in one of them, and with it their interleaving. So each handler is compared on its own.
  */
-import { actsOn } from '../classify/trace-queries.js';
-import { callStack } from '../explore/key-context.js';
+import { callStack } from '../explore/call-stack.js';
+import { actsOn } from '../explore/commands.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { Scope, type Activation } from '../interpreter/scope.js';

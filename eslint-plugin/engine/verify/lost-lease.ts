@@ -1,12 +1,13 @@
 /** Verifies a renewal fix on one path of the fixed program: with the lease held, with the acquire refused, and with the lease lost. */
 import type { Section } from '../checkers/section/section.js';
 import { expressionAt, sectionOf } from '../checkers/section/traced-work.js';
-import { isSettled } from '../classify/trace-queries.js';
-import { runContended } from '../explore/contended-run.js';
-import { listSites } from '../explore/key-context.js';
+import { listSites } from '../explore/call-stack.js';
+import { startRun } from '../explore/execute.js';
 import { runSteps } from '../explore/steps.js';
-import { startRun, type Trace } from '../explore/trace.js';
+import { isSettled } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
+import { runContended } from '../lock/contended-run.js';
 import { keptLeasesOf } from '../models/libraries/kept-lease.js';
 import { leaseChecksOf } from '../models/libraries/lease.js';
 import type { KeyState } from '../models/redis/server.js';

@@ -1,8 +1,10 @@
 /** Runs the paths of a program again on its fixed version. */
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from '../explore/entries.js';
+import { startRun } from '../explore/execute.js';
 import { blockEntries, enclosingLockMethods } from '../explore/inner-entries.js';
+import type { Plan, Step } from '../explore/plan.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
-import { startRun, type AnalysisContext, type Plan, type Step, type Trace } from '../explore/trace.js';
+import type { AnalysisContext, Trace } from '../explore/trace.js';
 import { childrenOf, type Node, type Program } from '../syntax.js';
 
 /** @param original a function that was an entry stays one, although a helper that the fix adds is not known to lead to Redis */

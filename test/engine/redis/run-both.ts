@@ -5,7 +5,7 @@ import { findEntries } from '../../../eslint-plugin/engine/dist/explore/entries.
 import type { Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
 import { scanOf } from '../../../eslint-plugin/engine/dist/explore/prescan/scanned-files.js';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
-import { startRun, execute, createContext } from '../../../eslint-plugin/engine/dist/explore/trace.js';
+import { startRun, execute, createContext } from '../../../eslint-plugin/engine/dist/explore/execute.js';
 import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
 import { linkParents } from '../parents.js';
 

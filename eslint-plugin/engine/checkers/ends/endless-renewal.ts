@@ -1,9 +1,9 @@
 /** Reports a renewal timer that keeps running after the lock is released or lost. */
-import { runsAtExit } from '../../classify/behaviour.js';
-import { commandsWith } from '../../classify/trace-queries.js';
-import { callStack, isSharedTask, type LockContext } from '../../explore/key-context.js';
+import { callStack, isSharedTask, runsAtExit } from '../../explore/call-stack.js';
+import { commandsWith } from '../../lock/uses.js';
 import type { Command } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
+import type { LockContext } from '../context.js';
 import { findReleaseInStep } from '../section/section.js';
 
 export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, report }: LockContext): void {

@@ -1,13 +1,16 @@
 /** Reports a lock that never expires if its holder crashes: it has no TTL, or gets one in a second command. */
-import { entryOf, hasEffect, type KeyContext } from '../../explore/key-context.js';
+import { entryOf } from '../../explore/call-stack.js';
+import { flipBranch } from '../../explore/plan.js';
 import { blameSite } from '../../explore/sites.js';
-import { flipBranch, type Trace } from '../../explore/trace.js';
+import type { Trace } from '../../explore/trace.js';
 import { hasIdentifierLike } from '../../interpreter/facts.js';
 import { isClock, leavesOf, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
+import { hasEffect } from '../../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { causes, causesOnB, type Command } from '../../models/redis/server.js';
 import { contains, lastName, type Node } from '../../syntax.js';
+import type { KeyContext } from '../context.js';
 
 export function checkExpiry(lock: KeyContext): void {
   const { keyState, uses, report, restOn, restOnInTable } = lock;

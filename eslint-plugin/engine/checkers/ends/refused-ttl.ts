@@ -1,5 +1,5 @@
 /** Reports a TTL that Redis refuses, because it is no positive integer. */
-import { callStack } from '../../explore/key-context.js';
+import { callStack } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, somePart, type Value } from '../../interpreter/values.js';

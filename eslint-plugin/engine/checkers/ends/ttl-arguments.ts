@@ -1,11 +1,13 @@
 /** Follows a lock's TTL from its command back through the wrappers that pass it on or convert it. */
 import { argumentNode } from '../../explore/arguments.js';
-import { callStack, hasEffect, type KeyContext } from '../../explore/key-context.js';
+import { callStack } from '../../explore/call-stack.js';
 import { unwrapTemplate, type Value } from '../../interpreter/values.js';
 import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
+import { hasEffect } from '../../lock/uses.js';
 import type { Command, KeyState, Ttl } from '../../models/redis/server.js';
 import { childrenOf, lastName, propertyName, type Node } from '../../syntax.js';
+import type { KeyContext } from '../context.js';
 import { isUnreadScript } from '../releases/scripts.js';
 
 interface Duration {

@@ -1,7 +1,8 @@
 /** Reports a TTL that a lock reads in another unit than was meant. The evidence is the TTL's name or its size. */
-import { creationKind, hasEffect, type KeyUse } from '../../explore/key-context.js';
+import { creationKind } from '../../explore/commands.js';
 import { localSite } from '../../explore/sites.js';
 import { unitInName } from '../../knowledge/durations.js';
+import { hasEffect, type KeyUse } from '../../lock/uses.js';
 import { contains, lastName, type Node } from '../../syntax.js';
 import { reportOrder, type Section } from '../section/section.js';
 import { sourcesOf } from '../section/sources.js';

@@ -1,7 +1,8 @@
 /** Finds a refused request that stops although nothing has tested the reply of its acquire. Such a run does not show that the lock excludes. */
-import { eventIds } from '../../explore/contended-run.js';
-import { readsKey, type LockContext } from '../../explore/key-context.js';
-import { isWork } from '../section/work.js';
+import { readsKey } from '../../explore/commands.js';
+import { eventIds } from '../../lock/contended-run.js';
+import { isWork } from '../../lock/work.js';
+import type { LockContext } from '../context.js';
 
 export function isStoppedByAccident(lock: LockContext): boolean {
   const { baselineTrace, contended } = lock;

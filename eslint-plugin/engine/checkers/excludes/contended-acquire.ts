@@ -1,29 +1,21 @@
 /** Replays the path with B already holding the lock. Reports work, a release or a renewal that A performs despite the refusal. */
-import { isSameRequest } from '../../classify/behaviour.js';
-import { commandsWith } from '../../classify/trace-queries.js';
+import { entryOf } from '../../explore/call-stack.js';
 import { readsReply } from '../../explore/candidates.js';
-import { contentionPoint, runContended } from '../../explore/contended-run.js';
+import { readsKey } from '../../explore/commands.js';
 import { guardsCommand } from '../../explore/control-dependence.js';
-import {
-  damageToCompetitor,
-  entryOf,
-  hasEffect,
-  isCompareAndDelete,
-  readBeforeAcquire,
-  readsKey,
-  type KeyUse,
-  type LockContext,
-  type Report,
-  type Witness,
-} from '../../explore/key-context.js';
 import { replySites } from '../../explore/reply-flow.js';
 import { blameSite, localSite } from '../../explore/sites.js';
+import { isSameRequest, readBeforeAcquire } from '../../explore/trace-queries.js';
 import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom, type Guess } from '../../interpreter/values.js';
 import type { AssumptionName, Caveat } from '../../knowledge/basis.js';
+import { damageToCompetitor } from '../../lock/competitor.js';
+import { contentionPoint, runContended } from '../../lock/contended-run.js';
+import { commandsWith, hasEffect, isCompareAndDelete, type KeyUse } from '../../lock/uses.js';
 import { errorAt } from '../../models/libraries/lease.js';
 import { causesOnB, type Command } from '../../models/redis/server.js';
 import { contains, isInFinally } from '../../syntax.js';
+import type { LockContext, Report, Witness } from '../context.js';
 import { findUnreadGuard } from '../guesses/reply.js';
 import { completeWitness } from '../guesses/runs.js';
 import { followCalls } from '../section/replays.js';

@@ -1,21 +1,17 @@
 /** Decides whether a refused request certainly goes on as if it held the lock. */
-import { enclosingHandler, isOfHolder } from '../../classify/behaviour.js';
-import { containsFreshRandom } from '../../classify/stored-value.js';
-import { eventIds } from '../../explore/contended-run.js';
-import {
-  comparesToken,
-  hasSameCalls,
-  isPartOfAcquire,
-  triesToRelease,
-  type KeyUse,
-  type LockContext,
-} from '../../explore/key-context.js';
+import { enclosingHandler, hasSameCalls } from '../../explore/call-stack.js';
+import { comparesToken } from '../../explore/commands.js';
 import { callerNames } from '../../explore/names.js';
 import { callsReturningReply } from '../../explore/reply-flow.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
 import { isAcquireName, isRenewName, isTakeoverName } from '../../knowledge/vocabulary.js';
+import { eventIds } from '../../lock/contended-run.js';
+import { isOfHolder } from '../../lock/key-on-path.js';
+import { containsFreshRandom } from '../../lock/stored-value.js';
+import { isPartOfAcquire, triesToRelease, type KeyUse } from '../../lock/uses.js';
 import { ancestorsOf } from '../../syntax.js';
+import type { LockContext } from '../context.js';
 import { compareWithRefusal, isAwaitedChange, type Refusal } from './refusal.js';
 
 /** True if a refused request does all the work or, where no work is visible, hides the refusal from its caller. */

@@ -1,10 +1,11 @@
 /** Reports a handler that turns a Redis error at the acquire into the result of a successful one. */
-import { listGuardedCalls } from '../../explore/contended-run.js';
+import { callStack } from '../../explore/call-stack.js';
 import { catchAround } from '../../explore/failures.js';
-import { callStack, type LockContext } from '../../explore/key-context.js';
 import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
 import { fingerprint } from '../../interpreter/values.js';
+import { listGuardedCalls } from '../../lock/contended-run.js';
+import { isDetached } from '../../lock/promise-use.js';
 import type { Command } from '../../models/redis/server.js';
 import {
   ancestorsOf,
@@ -14,7 +15,7 @@ import {
   someNode,
   type Node,
 } from '../../syntax.js';
-import { isDetached } from '../section/promise-use.js';
+import type { LockContext } from '../context.js';
 
 export function checkErrorAsAcquired(lock: LockContext): void {
   const { keyState, baselineTrace, contended, skips, replay, report } = lock;

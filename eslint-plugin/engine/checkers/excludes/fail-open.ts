@@ -1,11 +1,12 @@
 /** Recognises a request that is written to go on without the lock, as opposed to one whose `return` is missing. */
 import { isInCatch } from '../../classify/success-path.js';
-import { commandsWith, namesKey } from '../../classify/trace-queries.js';
-import { callStack, comparesToken, type LockContext } from '../../explore/key-context.js';
+import { callStack, commonCall } from '../../explore/call-stack.js';
+import { comparesToken, namesKey } from '../../explore/commands.js';
 import type { TraceEvent } from '../../interpreter/run.js';
+import { commandsWith } from '../../lock/uses.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, listFinalizedTries } from '../../syntax.js';
-import { commonCall } from '../section/section.js';
+import type { LockContext } from '../context.js';
 import { findReplyConsumer } from './refusal.js';
 
 /**

@@ -1,9 +1,12 @@
 /** Finds a helper that catches a Redis error and says so in its result, which its caller drops. */
+import { callStack } from '../../explore/call-stack.js';
 import { catchAround } from '../../explore/failures.js';
-import { callStack, findRetry, hasEffect, type LockContext } from '../../explore/key-context.js';
 import { callsReturningReply } from '../../explore/reply-flow.js';
+import { findRetry } from '../../explore/trace-queries.js';
 import type { Activation } from '../../interpreter/scope.js';
+import { hasEffect } from '../../lock/uses.js';
 import { contains, isResultDiscarded } from '../../syntax.js';
+import type { LockContext } from '../context.js';
 
 /** Working without the lock while Redis is down may be intended, so the lock is left undecided. */
 export function checkIgnoredFailure({ keyState, contended, uses, replay, restOn }: LockContext): void {

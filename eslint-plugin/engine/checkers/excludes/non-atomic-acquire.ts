@@ -1,21 +1,17 @@
 /** Reports a read followed by a plain SET: two requests can both find the key free. */
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
-import { listTestsOf, readComparison } from '../../classify/trace-queries.js';
-import {
-  callStack,
-  creationKind,
-  hasSameCalls,
-  readsBeforeAcquire,
-  type KeyContext,
-  type LockContext,
-} from '../../explore/key-context.js';
+import { callStack, hasSameCalls } from '../../explore/call-stack.js';
+import { creationKind } from '../../explore/commands.js';
+import { flipBranch } from '../../explore/plan.js';
 import { blameSite } from '../../explore/sites.js';
-import { flipBranch, type Trace } from '../../explore/trace.js';
+import { listTestsOf, readComparison, readsBeforeAcquire } from '../../explore/trace-queries.js';
+import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { isWithLockName } from '../../knowledge/vocabulary.js';
 import type { Command } from '../../models/redis/server.js';
 import { calledName } from '../../syntax.js';
+import type { KeyContext, LockContext } from '../context.js';
 import { followCalls } from '../section/replays.js';
 
 export function checkNonAtomicAcquire(lock: LockContext): void {

@@ -1,12 +1,13 @@
 /** Recognises the tests of a reply that a run cannot evaluate. */
-import { isFlippedIn, listTestsOf } from '../../classify/trace-queries.js';
-import { runContended, type ContendedRun } from '../../explore/contended-run.js';
-import { callStack, type KeyContext, type LockContext } from '../../explore/key-context.js';
+import { callStack } from '../../explore/call-stack.js';
+import { isFlippedIn, listTestsOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch, TraceEvent } from '../../interpreter/run.js';
 import { isAcquireName } from '../../knowledge/vocabulary.js';
+import { runContended, type ContendedRun } from '../../lock/contended-run.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, functionName } from '../../syntax.js';
+import type { KeyContext, LockContext } from '../context.js';
 
 /** True if a condition on the reply could not be evaluated, as in `reply.equalsIgnoreCase("ok")`. The program does test it. */
 export const hasOpaqueTest = (command: Command, trace: Trace): boolean =>

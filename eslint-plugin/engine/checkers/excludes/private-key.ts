@@ -1,5 +1,5 @@
 /** Reports a key that contains a value which this request or its process has generated. No other server ever asks for that key. */
-import { callStack } from '../../explore/key-context.js';
+import { callStack } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
 import { isClock, isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
 import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';

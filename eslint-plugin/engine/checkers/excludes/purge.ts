@@ -1,10 +1,11 @@
 /** Reports work that deletes every key of a pattern, such as `product:7:*`, which also matches its own lock. */
-import { replayExpiry } from '../../classify/key-on-path.js';
-import { commandsWith } from '../../classify/trace-queries.js';
-import { damageToCompetitor, readsKey } from '../../explore/key-context.js';
+import { readsKey } from '../../explore/commands.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom } from '../../interpreter/values.js';
+import { damageToCompetitor } from '../../lock/competitor.js';
+import { replayExpiry } from '../../lock/key-on-path.js';
+import { commandsWith } from '../../lock/uses.js';
 import { mayShareKeys } from '../../models/redis/connections.js';
 import { matchesGlob } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';

@@ -1,24 +1,23 @@
 /** Compares the work of a request that holds a lock with that of a request which is refused it. */
-import { enclosingHandler, runsAtExit } from '../../classify/behaviour.js';
-import { commandsOfStep, commandsWith, meetsCompetitor } from '../../classify/trace-queries.js';
-import { contentionPoint } from '../../explore/contended-run.js';
 import {
   callStack,
-  comparesToken,
-  hasEffect,
+  commonCall,
+  enclosingHandler,
   hasSameCalls,
-  isPartOfAcquire,
-  stepIndexOf,
-  usesOf,
-  type LockContext,
-} from '../../explore/key-context.js';
+  runsAtExit,
+} from '../../explore/call-stack.js';
+import { comparesToken, meetsCompetitor } from '../../explore/commands.js';
 import { callsReturningReply } from '../../explore/reply-flow.js';
+import { commandsOfStep, stepIndexOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
+import { contentionPoint } from '../../lock/contended-run.js';
+import { isDetached, promiseUseOf } from '../../lock/promise-use.js';
+import { commandsWith, hasEffect, isPartOfAcquire, listKeyUses } from '../../lock/uses.js';
+import { isExternal, isInHelper, listWork, mayChangeData, type Work } from '../../lock/work.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { isDetached, promiseUseOf } from '../section/promise-use.js';
-import { commonCall, findReleaseInStep } from '../section/section.js';
-import { isExternal, isInHelper, listWork, mayChangeData, type Work } from '../section/work.js';
+import type { LockContext } from '../context.js';
+import { findReleaseInStep } from '../section/section.js';
 
 export interface Refusal {
   /** The refused command. */
@@ -158,7 +157,7 @@ export function listSubstitutes({ keyState: lock, baselineTrace, contended }: Lo
 
 /** True if the work starts between the acquire of a key and its release, or the end of the request. */
 export function isWhileHeld({ start }: Pick<Work, 'start'>, held: KeyState, trace: Trace): boolean {
-  const release = findReleaseInStep(trace, held, usesOf(trace, held));
+  const release = findReleaseInStep(trace, held, listKeyUses(trace, held));
   return held.acquire.eventIndex < start && start <= (release?.eventIndex ?? Infinity);
 }
 

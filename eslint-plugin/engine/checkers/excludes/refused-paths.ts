@@ -1,17 +1,20 @@
 /** Replays a refusal on the other paths that a refused request may take, and says what a path that leads to the work rests on. */
-import { listVariableParts } from '../../classify/stored-value.js';
-import { passesToCall, readComparison } from '../../classify/trace-queries.js';
-import { contentionPoint, runContended } from '../../explore/contended-run.js';
+import { hasSameCalls } from '../../explore/call-stack.js';
+import { readsKey } from '../../explore/commands.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import { hasSameCalls, readsKey, type LockContext } from '../../explore/key-context.js';
-import { flipBranch, type Trace } from '../../explore/trace.js';
+import { flipBranch } from '../../explore/plan.js';
+import { passesToCall, readComparison } from '../../explore/trace-queries.js';
+import type { Trace } from '../../explore/trace.js';
 import { isWidened } from '../../interpreter/loops.js';
 import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
 import { isLogMethod } from '../../knowledge/logging.js';
+import { contentionPoint, runContended } from '../../lock/contended-run.js';
+import { listVariableParts } from '../../lock/stored-value.js';
 import { errorAt } from '../../models/libraries/lease.js';
 import { ancestorsOf, contains, isLoop, lastName, statementsOf, type Node } from '../../syntax.js';
+import type { LockContext } from '../context.js';
 import { replayHolder } from '../section/replays.js';
 import { isCacheHit } from './cache-fallback.js';
 

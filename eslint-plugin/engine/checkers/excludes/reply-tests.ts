@@ -1,11 +1,11 @@
 /** Finds tests of an acquire's reply that cannot distinguish success from refusal. */
-import { commandsWith } from '../../classify/trace-queries.js';
-import { eventIds } from '../../explore/contended-run.js';
-import type { KeyUse, LockContext, Report } from '../../explore/key-context.js';
 import { constantsIn, replyComparisonOf, type ReplyComparison } from '../../explore/reply-flow.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
+import { eventIds } from '../../lock/contended-run.js';
+import { commandsWith, type KeyUse } from '../../lock/uses.js';
 import type { Command } from '../../models/redis/server.js';
+import type { LockContext, Report } from '../context.js';
 
 /** Returns null if the test works, or if there is none. */
 export function findBrokenReplyTest({

@@ -3,11 +3,13 @@
  * is stale. A leader may take a free key again, and so may the owner of a hold.
  */
 import { hasCall } from '../../classify/behaviour.js';
-import { commandsWith } from '../../classify/trace-queries.js';
-import { eventIds } from '../../explore/contended-run.js';
-import { hasSameCalls, initialValue, type KeyContext } from '../../explore/key-context.js';
+import { hasSameCalls } from '../../explore/call-stack.js';
+import { initialValue } from '../../explore/commands.js';
 import { commandSpec } from '../../knowledge/commands.js';
+import { eventIds } from '../../lock/contended-run.js';
+import { commandsWith } from '../../lock/uses.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
+import type { KeyContext } from '../context.js';
 import { listScriptBranches } from '../releases/scripts.js';
 import { describeOrder, findReleaseInStep, openSection } from '../section/section.js';
 

@@ -2,24 +2,16 @@
  * Reports work that starts under the lock and ends after the release. Side tasks are often left running on purpose, so the
  * work has to be the section's result, its callback, a database write, or all that it does.
  */
-import { isSettled, settledAt } from '../../classify/trace-queries.js';
+import { callsBelow, locateEvent, type Located } from '../../explore/call-stack.js';
+import { isSettled, settledAt } from '../../explore/trace-queries.js';
 import { containsAwait } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { isBookkeepingName } from '../../knowledge/orms.js';
+import { isDetached, promiseUseOf } from '../../lock/promise-use.js';
 import { queriesOf, type Query } from '../../models/databases/queries.js';
 import { calledName, contains, isFunction, lastName, type Node } from '../../syntax.js';
 import { combinatorAround, isIteration, returnsPromise } from '../section/async-calls.js';
-import { isDetached, promiseUseOf } from '../section/promise-use.js';
-import {
-  callsBelow,
-  changesRecord,
-  isRunByHolder,
-  isUnderLock,
-  locateEvent,
-  reportOrder,
-  type Located,
-  type Section,
-} from '../section/section.js';
+import { changesRecord, isRunByHolder, isUnderLock, reportOrder, type Section } from '../section/section.js';
 
 /** Heuristic: tasks that are meant to outlive the section that starts them. */
 const BACKGROUND_TASK = /^_?(?:start)?_?(?:subscribe|listen|watch|monitor|heartbeat|keep_?alive)/i;

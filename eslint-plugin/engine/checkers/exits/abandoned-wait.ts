@@ -3,17 +3,19 @@
  *
  * B holds the key for the first attempt only. Each timer that is pending before the retry then gets a run in which it fires first.
  */
-import { namesKey } from '../../classify/trace-queries.js';
-import { withLockBudget } from '../../explore/budget.js';
-import { runContended } from '../../explore/contended-run.js';
-import { findRetry, stepIndexOf, usesOf } from '../../explore/key-context.js';
+import { commonCall, locateEvent } from '../../explore/call-stack.js';
+import { namesKey } from '../../explore/commands.js';
+import { withLockBudget } from '../../explore/path.js';
+import { findRetry, stepIndexOf } from '../../explore/trace-queries.js';
 import type { AnalysisContext, Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, isClock, leavesOf } from '../../interpreter/values.js';
+import { runContended } from '../../lock/contended-run.js';
+import { listKeyUses } from '../../lock/uses.js';
 import { once } from '../../memoize.js';
 import type { KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
-import { commonCall, locateEvent, reportOrder, siteIn, type Section } from '../section/section.js';
+import { reportOrder, siteIn, type Section } from '../section/section.js';
 import { isOwnershipPassedOn } from './handover.js';
 
 export function checkAbandonedWait(section: Section): void {
@@ -92,7 +94,7 @@ function endOf({ events, stepResults }: Trace, step: number): number {
 function isOrphaned(trace: Trace, step: number, section: Section): boolean {
   const { baselineTrace, keyState, release } = section;
   const late = findRetry(trace, keyState);
-  if (!late || trace.stopped || usesOf(trace, late).some(({ effect }) => effect.kind === 'delete'))
+  if (!late || trace.stopped || listKeyUses(trace, late).some(({ effect }) => effect.kind === 'delete'))
     return false;
   const { eventIndex } = late.acquire;
   const isNotice = ({ kind }: TraceEvent): boolean => kind === 'call' || (kind === 'write' && !release);

@@ -1,9 +1,9 @@
 /** Recognises a request that leaves the release of its lock to other code. */
-import { listRandomParts } from '../../classify/stored-value.js';
 import type { Trace } from '../../explore/trace.js';
 import { listCaptured } from '../../interpreter/calls.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { isNullish, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
+import { listRandomParts } from '../../lock/stored-value.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { isInFinally } from '../../syntax.js';
 

@@ -1,16 +1,17 @@
 /** Names the `return`, `throw`, failing call or process exit by which a request skips its release. */
 import { isHeartbeat } from '../../classify/behaviour.js';
-import { runContended } from '../../explore/contended-run.js';
-import { callStack, type Report } from '../../explore/key-context.js';
+import { callStack, locateEvent } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { isParameter } from '../../interpreter/values.js';
+import { runContended } from '../../lock/contended-run.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
+import type { Report } from '../context.js';
 import { isInErrorHandler } from '../section/failing-work.js';
-import { describeOrder, isUnderLock, locateEvent, siteIn, type Section } from '../section/section.js';
+import { describeOrder, isUnderLock, siteIn, type Section } from '../section/section.js';
 import { isWaitedFor } from '../section/waiting.js';
 
 /** Reports a request that ends the process while it holds a lock which other paths release. */

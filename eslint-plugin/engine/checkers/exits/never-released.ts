@@ -2,21 +2,15 @@
  * Reports a function that waits for a lock, works and never releases it, while other users of the key do. A key that is
  * meant to expire, such as a cooldown, is not waited for.
  */
-import { isSamePattern } from '../../classify/trace-index.js';
-import { isSettled } from '../../classify/trace-queries.js';
-import { withLockBudget } from '../../explore/budget.js';
-import { runContended } from '../../explore/contended-run.js';
+import { commonCall, locateEvent } from '../../explore/call-stack.js';
+import { withLockBudget } from '../../explore/path.js';
+import { isSettled } from '../../explore/trace-queries.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
+import { runContended } from '../../lock/contended-run.js';
+import { isSamePattern } from '../../lock/trace-index.js';
 import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
-import {
-  commonCall,
-  locateEvent,
-  queriesUnderLock,
-  reportOrder,
-  siteIn,
-  type Section,
-} from '../section/section.js';
+import { queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
 import { waitsForLock } from '../section/waiting.js';
 import { isOwnershipPassedOn } from './handover.js';
 

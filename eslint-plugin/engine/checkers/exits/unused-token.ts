@@ -8,25 +8,21 @@
  * A cool-down does not keep the value, and a marker that is undone after a failure uses it in its `catch`.
  */
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { commandsOn, type KeyOnPath } from '../../classify/key-on-path.js';
 import { isSameKey } from '../../classify/later-requests.js';
 import { collectNames } from '../../classify/names.js';
-import { containsFreshRandom, isGivenAway, listRandomParts } from '../../classify/stored-value.js';
-import { isSettled } from '../../classify/trace-queries.js';
-import {
-  callStack,
-  comparesToken,
-  hasEffect,
-  isPartOfAcquire,
-  stepIndexOf,
-  type Report,
-} from '../../explore/key-context.js';
+import { callsBelow, callStack, commonCall, locateEvent, siteWithin } from '../../explore/call-stack.js';
+import { comparesToken } from '../../explore/commands.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
+import { isSettled, stepIndexOf } from '../../explore/trace-queries.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { hasFresh, UNDEFINED } from '../../interpreter/values.js';
 import { isLogMethod } from '../../knowledge/logging.js';
 import { isAcquireName } from '../../knowledge/vocabulary.js';
+import { commandsOn, type KeyOnPath } from '../../lock/key-on-path.js';
+import { isDiscarded } from '../../lock/promise-use.js';
+import { containsFreshRandom, isGivenAway, listRandomParts } from '../../lock/stored-value.js';
+import { hasEffect, isPartOfAcquire } from '../../lock/uses.js';
 import type { Command } from '../../models/redis/server.js';
 import {
   alwaysExits,
@@ -40,9 +36,9 @@ import {
   type FunctionNode,
   type Node,
 } from '../../syntax.js';
+import type { Report } from '../context.js';
 import { findUnsentRelease, listReleaseScripts } from '../releases/scripts.js';
-import { isDiscarded } from '../section/promise-use.js';
-import { callsBelow, commonCall, locateEvent, siteIn, siteWithin } from '../section/section.js';
+import { siteIn } from '../section/section.js';
 import { carriesLock, isKeptInProcess } from './handover.js';
 
 export function findUnusedToken(path: KeyOnPath): Report | null {

@@ -3,13 +3,13 @@
  * a finding, and any other leaves the lock undecided, with the place of the guess.
  */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import type { KeyOnPath } from '../../classify/key-on-path.js';
-import type { Witness } from '../../explore/key-context.js';
+import { locateEvent, type Located } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
 import { BASES, type Caveat } from '../../knowledge/basis.js';
 import { listFactsOf, type Fact, type ViolationName } from '../../knowledge/facts.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
 import type { Node } from '../../syntax.js';
-import { locateEvent, type Located } from '../section/section.js';
+import type { Witness } from '../context.js';
 import { findUnseenCourse } from './lifetime.js';
 import { findTimerRecipient, findUnreadReleaser, findUnreadScheduler } from './release.js';
 import { findUnreadGuard, findUnreadOwnerCheck } from './reply.js';

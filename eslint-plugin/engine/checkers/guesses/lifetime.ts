@@ -1,11 +1,11 @@
 /** A lock counts as a section unless a run shows that it is kept. That is a guess if no run has seen how its request goes on. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { listAcquisitions, type KeyOnPath } from '../../classify/key-on-path.js';
 import { isInCatch } from '../../classify/success-path.js';
-import { runContended } from '../../explore/contended-run.js';
+import type { Located } from '../../explore/call-stack.js';
 import type { Guess } from '../../interpreter/values.js';
-import { describeCourse, type Course } from '../lifetime/course.js';
-import type { Located } from '../section/section.js';
+import { runContended } from '../../lock/contended-run.js';
+import { describeCourse, type Course } from '../../lock/course.js';
+import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
 import { listBranchesOn, listInformed, type Runs } from './runs.js';
 
 export function findUnseenCourse({ lock }: Runs): Located | undefined {

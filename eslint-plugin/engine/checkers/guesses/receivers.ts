@@ -3,7 +3,7 @@ import type { Trace } from '../../explore/trace.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom, type Guess, type Value } from '../../interpreter/values.js';
-import { promiseUseOf } from '../section/promise-use.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
 import { listInformed } from './runs.js';
 
 /**

@@ -1,16 +1,16 @@
 /** The guesses behind "nothing releases the lock", "nothing stops the timer" and "the release comes too early". */
-import { isSettled } from '../../classify/trace-queries.js';
-import { runContended } from '../../explore/contended-run.js';
-import { callStack, hasSameCalls } from '../../explore/key-context.js';
+import { callStack, hasSameCalls, type Located } from '../../explore/call-stack.js';
+import { isSettled } from '../../explore/trace-queries.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
 import { hasFresh, isCallResult, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
 import { resultShapeOf } from '../../knowledge/result-wrappers.js';
+import { runContended } from '../../lock/contended-run.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
 import type { Command } from '../../models/redis/server.js';
 import { lastName } from '../../syntax.js';
 import { carriesLock } from '../exits/handover.js';
-import { promiseUseOf } from '../section/promise-use.js';
-import { findReleaseInStep, type Located } from '../section/section.js';
+import { findReleaseInStep } from '../section/section.js';
 import { findRememberedReply } from './receivers.js';
 import { listBranchesOn, listInformed, type Runs } from './runs.js';
 

@@ -1,16 +1,16 @@
 /** The two runs behind a violation, and the unread code that can tell them apart. */
-import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { runContended } from '../../explore/contended-run.js';
-import type { Witness } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
 import { restsOn, somePart, type Guess, type Value } from '../../interpreter/values.js';
 import type { Fact } from '../../knowledge/facts.js';
+import { runContended } from '../../lock/contended-run.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
+import { listWork, mayChangeData } from '../../lock/work.js';
 import { once } from '../../memoize.js';
+import type { Witness } from '../context.js';
 import { isAwaitedChange } from '../excludes/refusal.js';
-import { promiseUseOf } from '../section/promise-use.js';
-import { listWork, mayChangeData } from '../section/work.js';
 
 export interface Runs extends Required<Omit<Witness, 'facts'>> {
   readonly lock: KeyOnPath;

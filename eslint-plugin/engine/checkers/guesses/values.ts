@@ -1,5 +1,5 @@
 /** "The value is fixed" and "the release gets another value" are guesses if that value has come out of unread code. */
-import { initialValue } from '../../explore/key-context.js';
+import { initialValue } from '../../explore/commands.js';
 import { leavesOf, restsOn, type Guess } from '../../interpreter/values.js';
 import type { Runs } from './runs.js';
 

@@ -1,19 +1,20 @@
 /** Recognises a hold: a request keeps its key, and a later request ends it. */
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { isSameRequest } from '../../classify/behaviour.js';
 import { hasIdleRelease } from '../../classify/holds.js';
-import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { isRead } from '../../classify/stored-value.js';
-import { tracesWithKey } from '../../classify/trace-index.js';
-import { entryCallOf, isSettled, passesToCall } from '../../classify/trace-queries.js';
-import { callStack, comparesToken, hasEffect, triesToRelease } from '../../explore/key-context.js';
+import { callStack, entryCallOf } from '../../explore/call-stack.js';
+import { comparesToken } from '../../explore/commands.js';
+import { isSameRequest, isSettled, passesToCall } from '../../explore/trace-queries.js';
 import { routeHandlerOf } from '../../interpreter/external-calls.js';
 import { derivesFrom, isParameter, leavesOf } from '../../interpreter/values.js';
+import type { Course } from '../../lock/course.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
+import { isRead } from '../../lock/stored-value.js';
+import { tracesWithKey } from '../../lock/trace-index.js';
+import { hasEffect, triesToRelease } from '../../lock/uses.js';
 import { patternOf, sharedPattern } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
 import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../spares-successor/token-sources.js';
-import type { Course } from './course.js';
 
 /**
  * An `acquire(key)` helper returns with its key held too, but its caller goes on to work and release. A whole request answers a

@@ -1,12 +1,12 @@
 /** Decides whether a lock is a section, a hold or a leadership, from all paths of the request that acquires it. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { listAcquisitions, type KeyOnPath } from '../../classify/key-on-path.js';
-import { isSamePattern } from '../../classify/trace-index.js';
-import { creationKind } from '../../explore/key-context.js';
+import { creationKind } from '../../explore/commands.js';
 import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.js';
+import { describeCourse, findKeepingCourse } from '../../lock/course.js';
+import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
+import { isSamePattern } from '../../lock/trace-index.js';
 import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
-import { describeCourse, findKeepingCourse } from './course.js';
 import { isEndedLater, isKeptForLater } from './hold.js';
 import { isLeadership } from './leadership.js';
 

@@ -1,19 +1,19 @@
 /** Recognises a leadership: a process keeps its key beyond the call that acquires it, and renews it by itself. */
 import { isHeartbeat } from '../../classify/behaviour.js';
-import { mutationsOf, type KeyOnPath } from '../../classify/key-on-path.js';
-import { inputsOf } from '../../classify/stored-value.js';
-import { entryCallOf } from '../../classify/trace-queries.js';
-import { callStack, hasEffect } from '../../explore/key-context.js';
+import { callStack, entryCallOf } from '../../explore/call-stack.js';
 import { callerNames } from '../../explore/names.js';
 import { isCallResult, somePart, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
+import type { Course } from '../../lock/course.js';
+import { mutationsOf, type KeyOnPath } from '../../lock/key-on-path.js';
+import { inputsOf } from '../../lock/stored-value.js';
+import { hasEffect } from '../../lock/uses.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { lastName } from '../../syntax.js';
 import { findUnreadCaller } from '../guesses/release.js';
 import { makerOf } from '../spares-successor/token-sources.js';
 import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.js';
-import type { Course } from './course.js';
 
 interface Paths {
   readonly courses: readonly Course[];

@@ -1,39 +1,33 @@
 /** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
-import { enclosingHandler, isHeartbeat } from '../../classify/behaviour.js';
-import { replayExpiry } from '../../classify/key-on-path.js';
-import { namesKey } from '../../classify/trace-queries.js';
+import { isHeartbeat } from '../../classify/behaviour.js';
+import { callStack, enclosingHandler, locateEvent } from '../../explore/call-stack.js';
 import { isToken } from '../../explore/candidates.js';
-import { eventIds } from '../../explore/contended-run.js';
+import { comparesToken, namesKey, readsKey, wasRefused } from '../../explore/commands.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import {
-  callStack,
-  comparesToken,
-  countOccurrences,
-  hasEffect,
-  isPartOfAcquire,
-  readsKey,
-  stepIndexOf,
-  wasRefused,
-  type KeyContext,
-} from '../../explore/key-context.js';
+import { flipBranch } from '../../explore/plan.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { callsReturningReply, constantsIn, replySites } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
-import { flipBranch, type Trace } from '../../explore/trace.js';
+import { stepIndexOf } from '../../explore/trace-queries.js';
+import type { Trace } from '../../explore/trace.js';
+import { countOccurrences } from '../../groups.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { Activation } from '../../interpreter/scope.js';
 import { isClock, leavesOf, somePart, type Instance, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
+import { eventIds } from '../../lock/contended-run.js';
+import { replayExpiry } from '../../lock/key-on-path.js';
+import { hasEffect, isPartOfAcquire } from '../../lock/uses.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
 import { someInput } from '../../models/databases/queries.js';
 import { causes, type Command, type KeyState } from '../../models/redis/server.js';
 import { contains, lastName } from '../../syntax.js';
+import type { KeyContext } from '../context.js';
 import { listOpaqueTests } from '../excludes/opaque-guards.js';
 import { findGuess } from '../guesses/index.js';
 import { findUnreadGuard } from '../guesses/reply.js';
 import { completeWitness } from '../guesses/runs.js';
 import { followCalls } from '../section/replays.js';
-import { locateEvent } from '../section/section.js';
 import {
   backsOut,
   isBestEffort,

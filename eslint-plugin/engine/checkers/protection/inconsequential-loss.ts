@@ -2,18 +2,12 @@
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { hasCall } from '../../classify/behaviour.js';
 import { isInCatch } from '../../classify/success-path.js';
+import { callStack, commonCall, entryOf, siteWithin } from '../../explore/call-stack.js';
 import { catchAround } from '../../explore/failures.js';
-import {
-  callStack,
-  entryOf,
-  hasEffect,
-  isAfterScan,
-  stepIndexOf,
-  type KeyContext,
-  type KeyUse,
-} from '../../explore/key-context.js';
+import { isAfterScan, stepIndexOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
+import { hasEffect, type KeyUse } from '../../lock/uses.js';
 import { isWrite, queriesOf } from '../../models/databases/queries.js';
 import { msOfTtl } from '../../models/redis/commands.js';
 import { causes, type Command, type KeyState } from '../../models/redis/server.js';
@@ -30,7 +24,7 @@ import {
   type Node,
   type Statement,
 } from '../../syntax.js';
-import { commonCall, siteWithin } from '../section/section.js';
+import type { KeyContext } from '../context.js';
 
 /** True if the entry that acquires also releases, and between the two at most repeats its acquire. */
 export function isReleasedWithoutWork(trace: Trace, { acquire }: KeyState, release: Command): boolean {

@@ -4,29 +4,20 @@
  *     await sleep(6000); await sleep(6000);      sleeps in sequence add up, so the second is reported
  *     await http.get(url, { timeout: 30000 });   a timeout is only a limit, so each counts by itself
  */
-import { tracesWithKey } from '../../classify/trace-index.js';
+import { callsBelow, locateEvent, sitesBelow, type Located } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Delay, TraceEvent } from '../../interpreter/run.js';
 import { propertyIn, type Value } from '../../interpreter/values.js';
 import { REQUEST_SDKS } from '../../knowledge/durations.js';
 import { createsLastingThing } from '../../knowledge/vocabulary.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
+import { tracesWithKey } from '../../lock/trace-index.js';
 import { ancestorsOf, boundNames, contains, functionAround, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../ends/time-to-live.js';
 import { SHORTEST_TTL_MS } from '../ends/ttl-unit.js';
 import { combinatorAround, isIteration } from '../section/async-calls.js';
-import { promiseUseOf } from '../section/promise-use.js';
-import {
-  callsBelow,
-  isSideTask,
-  isUnderLock,
-  locateEvent,
-  reportOrder,
-  siteIn,
-  sitesBelow,
-  type Located,
-  type Section,
-} from '../section/section.js';
+import { isSideTask, isUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
 import { sourcesOf } from '../section/sources.js';
 
 interface Wait extends Omit<Delay, 'endedAt'> {

@@ -1,6 +1,6 @@
 /** Reports a loop under a library's lock that never checks the library's loss signal. */
-import type { LockContext } from '../../explore/key-context.js';
 import { ancestorsOf, isTransparent, type Node } from '../../syntax.js';
+import type { LockContext } from '../context.js';
 
 export function checkLoopIgnoresLoss({ baselineTrace, keyState, uses, report }: LockContext): void {
   const { acquire } = keyState;

@@ -1,24 +1,16 @@
 /** Reports the order acquire, acquire of the same key, release: a lock that is not re-entrant refuses its own holder. */
-import { callStack, creationKind, hasEffect, type KeyUse } from '../../explore/key-context.js';
+import { callsBelow, callStack, commonCall, locateEvent } from '../../explore/call-stack.js';
+import { creationKind } from '../../explore/commands.js';
 import { localSite } from '../../explore/sites.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, isParameter } from '../../interpreter/values.js';
+import { isDetached } from '../../lock/promise-use.js';
+import { hasEffect, type KeyUse } from '../../lock/uses.js';
 import { completionOf } from '../../models/databases/transactions.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
-import { isDetached } from '../section/promise-use.js';
-import {
-  authorOf,
-  callsBelow,
-  commonCall,
-  isSideTask,
-  isUnderLock,
-  locateEvent,
-  reportOrder,
-  siteIn,
-  type Section,
-} from '../section/section.js';
+import { authorOf, isSideTask, isUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
 import { classOf } from '../spares-successor/two-requests/lifetimes.js';
 
 export function checkNestedAcquire(section: Section): void {

@@ -2,14 +2,22 @@
  * Reports the order read, acquire, write on one record, where the write depends on the read and nothing reads the record again.
  * The previous holder may have changed it in between.
  */
-import { enclosingHandler } from '../../classify/behaviour.js';
-import { isSettled, listTestsOf } from '../../classify/trace-queries.js';
-import { creationKind, entryOf, hasEffect, readsKey, usesOf } from '../../explore/key-context.js';
+import {
+  commonCall,
+  enclosingHandler,
+  entryOf,
+  locateEvent,
+  type Located,
+} from '../../explore/call-stack.js';
+import { creationKind, readsKey } from '../../explore/commands.js';
 import { localSite } from '../../explore/sites.js';
+import { isSettled, listTestsOf } from '../../explore/trace-queries.js';
 import type { Run } from '../../interpreter/run.js';
 import type { Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { isIdentityNoun, isStateNoun, nounOf } from '../../knowledge/orms.js';
+import { isDiscarded } from '../../lock/promise-use.js';
+import { hasEffect, listKeyUses } from '../../lock/uses.js';
 import {
   isWrite,
   methodOf,
@@ -28,16 +36,12 @@ import {
   savesResultOf,
   sharesId,
 } from '../../models/databases/records.js';
-import { isDiscarded } from '../section/promise-use.js';
 import {
   changesRecord,
-  commonCall,
   isUnderLock,
-  locateEvent,
   queriesUnderLock,
   reportOrder,
   siteIn,
-  type Located,
   type Section,
 } from '../section/section.js';
 
@@ -115,7 +119,9 @@ function isUnprotected({ baselineTrace, keyState, start }: Section, read: Locate
     (other) =>
       other.acquire.eventIndex < index &&
       creationKind(other) === 'acquire' &&
-      usesOf(baselineTrace, other).some((use) => hasEffect(use, 'delete') && use.command.eventIndex > start),
+      listKeyUses(baselineTrace, other).some(
+        (use) => hasEffect(use, 'delete') && use.command.eventIndex > start,
+      ),
   );
 }
 

@@ -1,7 +1,7 @@
 /** Reports a database update under a lock that would also succeed after the lease has expired. */
-import type { KeyContext } from '../../explore/key-context.js';
 import { lastSegment } from '../../explore/path.js';
 import { isUnconditionalUpdate } from '../../models/databases/updates.js';
+import type { KeyContext } from '../context.js';
 import { findReleaseInStep } from '../section/section.js';
 
 export function checkUnguardedWrite({ baselineTrace, keyState, uses, skips, report }: KeyContext): void {

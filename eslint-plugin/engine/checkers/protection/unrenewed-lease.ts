@@ -1,7 +1,8 @@
 /** Reports a lease that nothing renews or checks while awaited work writes under it. The work may outlast the TTL. */
-import { hasEffect, isPartOfAcquire, type LockContext } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
+import { hasEffect, isPartOfAcquire } from '../../lock/uses.js';
 import { optionOf } from '../../models/libraries/lease.js';
+import type { LockContext } from '../context.js';
 import { openSection, reportOrder, siteIn, type Section } from '../section/section.js';
 import { listWrites, sectionOf, type HeldKey } from '../section/traced-work.js';
 import { isRenewed } from './long-wait.js';

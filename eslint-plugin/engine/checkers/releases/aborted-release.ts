@@ -1,6 +1,6 @@
 /** Reports a release whose signal or context is cancelled, or may be by then: it is never sent, and the lock stays held. */
-import { commandsWith } from '../../classify/trace-queries.js';
-import type { LockContext } from '../../explore/key-context.js';
+import { commandsWith } from '../../lock/uses.js';
+import type { LockContext } from '../context.js';
 import { undoesAcquire } from '../protection/ignored-loss.js';
 
 export function checkAbortedRelease({ keyState, traces, uses, report }: LockContext): void {

@@ -1,22 +1,23 @@
 /** Finds a release that is sent and leaves its key in place, although the run knows the key, the token and the whole script. */
-import { enclosingHandler, isOfHolder } from '../../classify/behaviour.js';
-import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { isBlankKey } from '../../classify/later-requests.js';
-import { containsFreshRandom, listRandomParts } from '../../classify/stored-value.js';
-import { actsOn, failsToDelete, isSettled } from '../../classify/trace-queries.js';
-import { comparesToken, type Report } from '../../explore/key-context.js';
+import { commonCall, enclosingHandler, siteWithin } from '../../explore/call-stack.js';
+import { actsOn, comparesToken, failsToDelete } from '../../explore/commands.js';
 import { callerNames } from '../../explore/names.js';
+import { isSettled } from '../../explore/trace-queries.js';
 import { isSameText } from '../../interpreter/spelling.js';
 import { derivesFrom, type Value } from '../../interpreter/values.js';
 import type { ReleaseFault } from '../../knowledge/defects.js';
 import { isReleaseName } from '../../knowledge/vocabulary.js';
+import { isOfHolder, type KeyOnPath } from '../../lock/key-on-path.js';
+import { containsFreshRandom, listRandomParts } from '../../lock/stored-value.js';
 import { analyzeScript } from '../../lua/standalone/analyze.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import { causes, type Command, type KeyState } from '../../models/redis/server.js';
 import { isInFinally } from '../../syntax.js';
+import type { Report } from '../context.js';
 import { isOwnershipPassedOn } from '../exits/handover.js';
-import { commonCall, siteIn, siteWithin } from '../section/section.js';
+import { siteIn } from '../section/section.js';
 import { isDelete, isUnreadScript, listScriptBranches, mayDelete } from './scripts.js';
 
 /** The last command that the holder sends with its token, if it is meant as the release and cannot be one. */

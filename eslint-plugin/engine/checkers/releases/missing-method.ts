@@ -1,5 +1,6 @@
 /** Reports a method that the installed version of a lock library lacks: the call throws and the lock stays held. */
-import { hasEffect, type LockContext } from '../../explore/key-context.js';
+import { hasEffect } from '../../lock/uses.js';
+import type { LockContext } from '../context.js';
 
 export function checkMissingMethod({ uses, report }: LockContext): void {
   for (const use of uses)

@@ -1,18 +1,20 @@
 /** Finds a release whose key is a misspelling of the acquired one, such as `id` for `order:${id}`. The lock then stays held. */
-import { isSameRequest } from '../../classify/behaviour.js';
-import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { failsToDelete, passesToCall } from '../../classify/trace-queries.js';
-import { comparesToken, creationKind, type KeyUse, type Report } from '../../explore/key-context.js';
+import { commonCall, siteWithin } from '../../explore/call-stack.js';
+import { comparesToken, creationKind, failsToDelete } from '../../explore/commands.js';
 import { callerNames } from '../../explore/names.js';
+import { isSameRequest, passesToCall } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import { isSameText } from '../../interpreter/spelling.js';
 import type { Value } from '../../interpreter/values.js';
 import { hasLockWord, isReleaseName, namesLockKey } from '../../knowledge/vocabulary.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
+import type { KeyUse } from '../../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { dependsOnInput, isSuffixOf, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { isInFinally, receiverName } from '../../syntax.js';
-import { commonCall, siteIn, siteWithin } from '../section/section.js';
+import type { Report } from '../context.js';
+import { siteIn } from '../section/section.js';
 
 /** @param acquired the patterns of all keys that the file acquires. A release of one of those serves another acquire. */
 export function findMisdirectedRelease(path: KeyOnPath, acquired: ReadonlySet<string>): Command | undefined {

@@ -1,18 +1,18 @@
 /** Finds a release that compares the stored value with one that it can never equal. The lock then stays held. */
-import { isSameRequest } from '../../classify/behaviour.js';
-import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { listRandomParts } from '../../classify/stored-value.js';
 import { isMadeOfInputs } from '../../classify/success-path.js';
-import { entryCallOf, passesToCall } from '../../classify/trace-queries.js';
 import { argumentNode } from '../../explore/arguments.js';
+import { callStack, commonCall, entryCallOf } from '../../explore/call-stack.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import { callStack, triesToRelease, type Report } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
+import { isSameRequest, passesToCall } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import { isSameText } from '../../interpreter/spelling.js';
 import { OMITTED } from '../../interpreter/steering.js';
 import { derivesFrom, isApproximate, type Fresh, type Value } from '../../interpreter/values.js';
 import { dialectOf, libraryOfPackage } from '../../knowledge/clients.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
+import { listRandomParts } from '../../lock/stored-value.js';
+import { triesToRelease } from '../../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.js';
@@ -26,7 +26,8 @@ import {
   type Node,
   type TSESTree,
 } from '../../syntax.js';
-import { commonCall, siteIn } from '../section/section.js';
+import type { Report } from '../context.js';
+import { siteIn } from '../section/section.js';
 
 /** A release of a key that its own request holds, with the comparisons that decide it. */
 export interface GuardedRelease {

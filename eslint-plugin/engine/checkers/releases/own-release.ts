@@ -1,27 +1,20 @@
 /** Reports a lock that its own request cannot free: the release names another key, compares another value, deletes nothing or is never sent. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isOfHolder, isOfRefusedCall } from '../../classify/behaviour.js';
+import { isOfRefusedCall } from '../../classify/behaviour.js';
 import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../../classify/index.js';
-import { keyOnPath, type KeyOnPath } from '../../classify/key-on-path.js';
-import { containsFreshRandom } from '../../classify/stored-value.js';
+import { comparesToken, creationKind, readsKey } from '../../explore/commands.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import {
-  comparesToken,
-  creationKind,
-  hasEffect,
-  readsKey,
-  triesToRelease,
-  type KeyContext,
-  type KeyUse,
-  type Report,
-} from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Value } from '../../interpreter/values.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
+import { isOfHolder, keyOnPath, type KeyOnPath } from '../../lock/key-on-path.js';
+import { containsFreshRandom } from '../../lock/stored-value.js';
+import { hasEffect, triesToRelease, type KeyUse } from '../../lock/uses.js';
 import { patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
+import type { KeyContext, Report } from '../context.js';
 import { findUnusedToken } from '../exits/unused-token.js';
 import { idOfCaller } from '../lifetime/index.js';
 import { findHomeOfRelease } from '../result/homes.js';

@@ -1,26 +1,19 @@
 /** Reports a release whose error replaces the work's result. Libraries such as redlock reject if the lock is gone; any release may fail. */
-import { commandsOfStep } from '../../classify/trace-queries.js';
+import { callStack, locateEvent, sitesBelow } from '../../explore/call-stack.js';
 import { catchAround } from '../../explore/failures.js';
-import { callStack, type LockContext } from '../../explore/key-context.js';
 import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
+import { commandsOfStep } from '../../explore/trace-queries.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
 import { someInput } from '../../models/databases/queries.js';
 import { errorAt } from '../../models/libraries/lease.js';
 import type { Command } from '../../models/redis/server.js';
 import { ancestorsOf, contains, isInFinally, protectedBlockOf, type Node } from '../../syntax.js';
-import { promiseUseOf } from '../section/promise-use.js';
-import {
-  locateEvent,
-  openSection,
-  queriesUnderLock,
-  reportOrder,
-  siteIn,
-  sitesBelow,
-  type Section,
-} from '../section/section.js';
+import type { LockContext } from '../context.js';
+import { openSection, queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
 
 export function checkRejectingRelease(lock: LockContext): void {
   const section = openSection(lock);

@@ -1,15 +1,16 @@
 /** Collects the findings of one file, without duplicates. */
 import type { Verdict } from '../../classify/evidence.js';
 import type { ClassifiedKey } from '../../classify/index.js';
-import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { callStack, type KeyContext, type Report } from '../../explore/key-context.js';
+import { callStack } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { BasisName } from '../../knowledge/basis.js';
 import type { Defect } from '../../knowledge/defects.js';
 import { ONLY_OF_SECTIONS } from '../../knowledge/lifetimes.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { contains, type Node, type Program } from '../../syntax.js';
+import type { KeyContext, Report } from '../context.js';
 import { findGuess } from '../guesses/index.js';
 import type { LifeOf } from '../lifetime/index.js';
 import { isTokenAdvice } from '../spares-successor/token-sources.js';

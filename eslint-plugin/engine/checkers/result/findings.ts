@@ -1,12 +1,12 @@
 /** The result of analysing one file. */
 import type { Confidence, Evidence } from '../../classify/evidence.js';
-import type { KeyOnPath } from '../../classify/key-on-path.js';
 import type { Gap } from '../../explore/gaps.js';
-import type { Report } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Basis } from '../../knowledge/basis.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
+import type { Report } from '../context.js';
 import type { Life } from '../lifetime/index.js';
 
 export interface Finding extends Report {

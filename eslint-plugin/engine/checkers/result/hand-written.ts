@@ -1,8 +1,8 @@
 /** Finds correct hand-written locks, for which the runtime can be suggested. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { commandsWith } from '../../classify/trace-queries.js';
-import { comparesToken } from '../../explore/key-context.js';
+import { comparesToken } from '../../explore/commands.js';
 import { hasTrait } from '../../knowledge/defects.js';
+import { commandsWith } from '../../lock/uses.js';
 import { isUnique, tokenSourcesOf } from '../spares-successor/token-sources.js';
 import type { Finding, LockOnPath } from './findings.js';
 

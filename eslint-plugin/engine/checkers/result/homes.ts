@@ -1,18 +1,18 @@
 /** Finds the place in a helper at which a fault lies, where the run shows that its caller has done nothing wrong. */
-import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { containsFreshRandom } from '../../classify/stored-value.js';
-import { failsToDelete } from '../../classify/trace-queries.js';
-import { callStack, comparesToken } from '../../explore/key-context.js';
+import { callsBelow, callStack, commonCall, siteWithin, type Located } from '../../explore/call-stack.js';
+import { comparesToken, failsToDelete } from '../../explore/commands.js';
 import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import { derivesFrom, truth, type Value } from '../../interpreter/values.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
+import { containsFreshRandom } from '../../lock/stored-value.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { carriesLock } from '../exits/handover.js';
-import { promiseUseOf } from '../section/promise-use.js';
-import { callsBelow, commonCall, siteWithin, type Located, type Section } from '../section/section.js';
+import type { Section } from '../section/section.js';
 import type { AnalysisResult } from './findings.js';
 
 /** The command of `unlock(id, token)`, if that is given just what `lock(id)` was given or has returned. */

@@ -1,9 +1,10 @@
 /** Turns classified keys into the records of an analysis result. */
 import { isExcluded, isLock, sitesOf, type ClassifiedKey } from '../../classify/index.js';
-import { mutationsOf } from '../../classify/key-on-path.js';
-import { creationKind, hasEffect } from '../../explore/key-context.js';
+import { creationKind } from '../../explore/commands.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
+import { mutationsOf } from '../../lock/key-on-path.js';
+import { hasEffect } from '../../lock/uses.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
 import type { Node } from '../../syntax.js';
 import { timeToLive } from '../ends/time-to-live.js';

@@ -1,8 +1,10 @@
 /** Replays a critical section with one of its calls failing. */
-import { withLockBudget } from '../../explore/budget.js';
+import { callsBelow, locateEvent, sitesBelow } from '../../explore/call-stack.js';
 import { catchAround } from '../../explore/failures.js';
+import { withLockBudget } from '../../explore/path.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { TraceEvent } from '../../interpreter/run.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
 import { methodOf } from '../../models/databases/queries.js';
 import {
   ancestorsInFunction,
@@ -14,17 +16,8 @@ import {
   type Node,
 } from '../../syntax.js';
 import { isMethodOfReply } from '../excludes/opaque-guards.js';
-import { promiseUseOf } from './promise-use.js';
 import { replayWithFault } from './replays.js';
-import {
-  acquireSite,
-  callsBelow,
-  isUnderLock,
-  locateEvent,
-  openSection,
-  sitesBelow,
-  type Section,
-} from './section.js';
+import { acquireSite, isUnderLock, openSection, type Section } from './section.js';
 
 /** The calls under the lock that can fail, except for those of the lock's own helpers. */
 export function listFallibleCalls(section: Section): TraceEvent[] {

@@ -1,9 +1,10 @@
 /** Runs the holder of a lock again, on another path or with more of the project's code. */
-import { keyOnPath } from '../../classify/key-on-path.js';
-import { hasSameCalls, type KeyContext } from '../../explore/key-context.js';
-import type { Plan } from '../../explore/trace.js';
+import { hasSameCalls } from '../../explore/call-stack.js';
+import type { Plan } from '../../explore/plan.js';
 import { identifiersIn } from '../../interpreter/facts.js';
+import { keyOnPath } from '../../lock/key-on-path.js';
 import { ancestorsOf, functionName, isFunction, lastName, type Node } from '../../syntax.js';
+import type { KeyContext } from '../context.js';
 
 /** The same lock under a changed plan; null if that run does not acquire it. */
 export function replayHolder(lock: KeyContext, change: Partial<Plan>): KeyContext | null {

@@ -1,24 +1,25 @@
 /** A critical section: the part of one trace between an acquire and its release. */
-import { enclosingHandler } from '../../classify/behaviour.js';
-import { commandsWith, stepOf } from '../../classify/trace-queries.js';
 import {
+  callsBelow,
   callStack,
-  stepIndexOf,
-  type KeyContext,
-  type KeyUse,
-  type Report,
-} from '../../explore/key-context.js';
+  commonCall,
+  enclosingHandler,
+  locateEvent,
+  type Located,
+} from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
+import { stepIndexOf, stepOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
-import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import type { DefectDetails } from '../../knowledge/defects.js';
 import { AFTER_COMMIT, isBookkeepingName } from '../../knowledge/orms.js';
+import { isDetached } from '../../lock/promise-use.js';
+import { commandsWith, type KeyUse } from '../../lock/uses.js';
 import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
 import { isSuffixOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains, lastName, type Node } from '../../syntax.js';
-import { isDetached } from './promise-use.js';
+import type { KeyContext, Report } from '../context.js';
 
 export interface Section extends KeyContext {
   /** Null if this request does not release the lock. */
@@ -29,8 +30,6 @@ export interface Section extends KeyContext {
   readonly start: number;
   readonly end: number;
 }
-
-export type Located = Pick<Command, 'site' | 'activation'>;
 
 export function openSection(key: KeyContext): Section {
   const { acquire } = key.keyState;
@@ -51,30 +50,6 @@ export const findReleaseInStep = (
 /** The interpreter runs such a callback at once, so its place in the trace is not its real one. */
 const runsAfterCommit = (command: Command): boolean =>
   command.callStack.some((call) => AFTER_COMMIT.test(lastName(call)));
-
-export function commonCall(first: Located, second: Located): Activation | null {
-  const around = new Set(callStack(second));
-  return callStack(first).find((call) => around.has(call)) ?? null;
-}
-
-export const locateEvent = ({ site, scope }: Pick<TraceEvent, 'site' | 'scope'>): Located => ({
-  site,
-  activation: scope.activation,
-});
-
-/** The calls between a site and one of its callers, innermost first. */
-export function callsBelow(caller: Activation | null, inner: Located): Activation[] {
-  const calls = callStack(inner);
-  return calls.slice(0, Math.max(0, caller ? calls.indexOf(caller) : 0));
-}
-
-/** A site, and the calls through which a caller reaches it, each in its own file. */
-export const sitesBelow = (caller: Activation | null, inner: Located): Node[] =>
-  [inner.site].concat(callsBelow(caller, inner).map(({ here }) => here));
-
-/** The call through which a caller reaches a site, in the caller's own file. */
-export const siteWithin = (caller: Activation | null, inner: Located): Node =>
-  callsBelow(caller, inner).at(-1)?.site ?? inner.site;
 
 /** The call through which a caller reaches a site, mapped into the analysed file. */
 export function siteIn(caller: Activation | null, inner: Located): Node {

@@ -1,27 +1,19 @@
 /** What the explored paths show of the work under a lock: its writes, the functions that it calls, and its releases. */
-import { keyOnPath } from '../../classify/key-on-path.js';
-import { commandsWith, isSettled } from '../../classify/trace-queries.js';
-import { runContended } from '../../explore/contended-run.js';
+import { callsBelow, locateEvent, siteWithin, type Located } from '../../explore/call-stack.js';
+import { isSettled } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import { truth, UNDEFINED } from '../../interpreter/values.js';
 import { isBookkeepingName } from '../../knowledge/orms.js';
 import { mayWrite } from '../../knowledge/writes.js';
+import { runContended } from '../../lock/contended-run.js';
+import { keyOnPath } from '../../lock/key-on-path.js';
+import { commandsWith } from '../../lock/uses.js';
 import { isWrite, methodOf, type Query } from '../../models/databases/queries.js';
 import { keptLeasesOf } from '../../models/libraries/kept-lease.js';
 import { optionOf } from '../../models/libraries/lease.js';
 import type { FunctionNode, Node } from '../../syntax.js';
 import type { AnalysisResult, LockOnPath } from '../result/findings.js';
-import {
-  callsBelow,
-  isUnderLock,
-  locateEvent,
-  openSection,
-  queriesUnderLock,
-  siteIn,
-  siteWithin,
-  type Located,
-  type Section,
-} from './section.js';
+import { isUnderLock, openSection, queriesUnderLock, siteIn, type Section } from './section.js';
 
 export interface TracedWork {
   /** The function that both acquires and releases. */

@@ -1,7 +1,8 @@
 /** Tells a lock that requests wait for from one that turns them away. Only in the second can the TTL be meant as a pause. */
-import { listAcquisitions, type KeyOnPath } from '../../classify/key-on-path.js';
-import { runContended } from '../../explore/contended-run.js';
-import { flipBranch, type Trace } from '../../explore/trace.js';
+import { flipBranch } from '../../explore/plan.js';
+import type { Trace } from '../../explore/trace.js';
+import { runContended } from '../../lock/contended-run.js';
+import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
 import { isSpecificPattern, symbolicKeyOf } from '../../models/redis/keys.js';
 import { contains, isLoop, lastName } from '../../syntax.js';
 

@@ -1,7 +1,7 @@
 /** Recognises a release that is skipped when the lease may have expired. */
-import type { KeyUse } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Value } from '../../interpreter/values.js';
+import type { KeyUse } from '../../lock/uses.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { ancestorsInFunction, contains } from '../../syntax.js';
 

@@ -4,42 +4,36 @@
  */
 import { hasCall } from '../../classify/behaviour.js';
 import { isDeliberateRelease } from '../../classify/deliberate-release.js';
-import { replayExpiry } from '../../classify/key-on-path.js';
-import { containsFreshRandom } from '../../classify/stored-value.js';
-import { tracesWithKey } from '../../classify/trace-index.js';
-import { commandsOfStep, commandsWith } from '../../classify/trace-queries.js';
+import { callStack, commonCall, entryOf } from '../../explore/call-stack.js';
+import { comparesToken, creationKind, initialValue, readsKey } from '../../explore/commands.js';
 import { guardsCommand, readsValue } from '../../explore/control-dependence.js';
-import {
-  callStack,
-  comparesToken,
-  creationKind,
-  damageToCompetitor,
-  earlierRefusedRelease,
-  entryOf,
-  hasEffect,
-  initialValue,
-  isPartOfAcquire,
-  readsKey,
-  recordsResult,
-  stepIndexOf,
-  usesOf,
-  type KeyContext,
-  type KeyUse,
-  type Report,
-} from '../../explore/key-context.js';
 import { callerNames, findForceTest } from '../../explore/names.js';
 import { blameSite, localSite } from '../../explore/sites.js';
+import { commandsOfStep, stepIndexOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch } from '../../interpreter/run.js';
 import { unwrapTemplate } from '../../interpreter/values.js';
 import type { Caveat } from '../../knowledge/basis.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { isAcquireName, isTakeoverName } from '../../knowledge/vocabulary.js';
+import { damageToCompetitor, earlierRefusedRelease } from '../../lock/competitor.js';
+import { replayExpiry } from '../../lock/key-on-path.js';
+import { containsFreshRandom } from '../../lock/stored-value.js';
+import { tracesWithKey } from '../../lock/trace-index.js';
+import {
+  commandsWith,
+  hasEffect,
+  isPartOfAcquire,
+  listKeyUses,
+  recordsResult,
+  type KeyUse,
+} from '../../lock/uses.js';
 import { analyzeScript } from '../../lua/standalone/analyze.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
+import type { KeyContext, Report } from '../context.js';
 import { listScriptBranches } from '../releases/scripts.js';
-import { commonCall, siteIn } from '../section/section.js';
+import { siteIn } from '../section/section.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { describeNonHolder } from './non-holder.js';
 import { tokenSourcesOf } from './token-sources.js';
@@ -108,7 +102,7 @@ const listResultWrites = ({ baselineTrace, keyState, traces }: KeyContext): Node
   [baselineTrace, ...tracesWithKey(traces, keyState.pattern)].flatMap((trace) =>
     trace.server.acquired
       .filter(({ acquire }) => acquire.site === keyState.acquire.site)
-      .flatMap((held) => usesOf(trace, held).filter((use) => recordsResult(use, held, trace)))
+      .flatMap((held) => listKeyUses(trace, held).filter((use) => recordsResult(use, held, trace)))
       .map(({ command }) => localSite(command)),
   );
 

@@ -2,19 +2,23 @@
  * Checks code that takes a lock's key from state which the holder has written, as a shutdown hook or a shared heartbeat does. That
  * state is empty between requests, so the code is run while A works.
  */
-import { commandsWith, listUnreached } from '../../classify/trace-queries.js';
+import { entryOf } from '../../explore/call-stack.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import { damageToCompetitor, entryOf, usesOf, type LockContext } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { keyOfRequest } from '../../explore/overlap.js';
 import { forwardsKey } from '../../explore/pairs.js';
+import { listUnreached } from '../../explore/path.js';
+import type { Step } from '../../explore/plan.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
-import type { Step, Trace } from '../../explore/trace.js';
+import type { Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import { isTakeoverName } from '../../knowledge/vocabulary.js';
+import { damageToCompetitor } from '../../lock/competitor.js';
+import { commandsWith, listKeyUses } from '../../lock/uses.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import { ancestorsOf, nodesWithin, receiverName } from '../../syntax.js';
+import type { LockContext } from '../context.js';
 import { describeClientCheck, reportDamage } from './expired-lease.js';
 
 const MAX_OTHER_STEPS = 4;
@@ -65,7 +69,7 @@ function runMeanwhile(step: Step, alone: Trace, lock: LockContext): Trace {
   const meanwhile = { acquire: keyState.acquire.number, step, from: alone.plan };
   const trace = replay({ meanwhile });
   const held = keyOfRequest(trace.server, meanwhile, 'A');
-  const uses = (held ? usesOf(trace, held) : []).filter(
+  const uses = (held ? listKeyUses(trace, held) : []).filter(
     ({ command }) => entryOf(command) !== entryOf(keyState.acquire),
   );
   const [change] = commandsWith(uses, 'delete', 'extend');

@@ -1,8 +1,8 @@
 /** Reports a lock token in a log, whose readers could release the lock with it. */
-import { listRandomParts } from '../../classify/stored-value.js';
 import { expressionOf } from '../../explore/expressions.js';
-import type { KeyContext } from '../../explore/key-context.js';
 import type { Value } from '../../interpreter/values.js';
+import { listRandomParts } from '../../lock/stored-value.js';
+import type { KeyContext } from '../context.js';
 
 export function checkLoggedToken({ skips, baselineTrace, keyState, traces, report }: KeyContext): void {
   const token = keyState.value;

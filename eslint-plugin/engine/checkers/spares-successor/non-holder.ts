@@ -1,15 +1,16 @@
 /** Recognises a delete by a request that cannot be the holder, because every holder releases the lock itself. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { listAcquisitions } from '../../classify/key-on-path.js';
-import { entryCallOf } from '../../classify/trace-queries.js';
-import { hasEffect, type KeyContext, type KeyUse, type Report } from '../../explore/key-context.js';
+import { entryCallOf } from '../../explore/call-stack.js';
 import { callerNames } from '../../explore/names.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import { isReleaseName } from '../../knowledge/vocabulary.js';
+import { listAcquisitions } from '../../lock/key-on-path.js';
+import { hasEffect, type KeyUse } from '../../lock/uses.js';
 import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, functionName, isFunction, type Node } from '../../syntax.js';
+import type { KeyContext, Report } from '../context.js';
 import { acquireSite } from '../section/section.js';
 
 /** A shutdown hook releases the lock for a holder in its own process. */

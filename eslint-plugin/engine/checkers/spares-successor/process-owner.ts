@@ -1,10 +1,11 @@
 /** Recognises locks whose owner is a process and not a request, so that an id of the process is the right value. */
-import { commandsWith, entryCallOf } from '../../classify/trace-queries.js';
-import { eventIds, runContended } from '../../explore/contended-run.js';
-import type { KeyContext } from '../../explore/key-context.js';
+import { entryCallOf } from '../../explore/call-stack.js';
 import { routeHandlerOf } from '../../interpreter/external-calls.js';
 import { leavesOf, type Value } from '../../interpreter/values.js';
 import { isOwnerName } from '../../knowledge/vocabulary.js';
+import { eventIds, runContended } from '../../lock/contended-run.js';
+import { commandsWith } from '../../lock/uses.js';
+import type { KeyContext } from '../context.js';
 import { isProcessProperty, tokenSourcesOf } from './token-sources.js';
 import { isMainLoop, runsInPool } from './two-requests/concurrency.js';
 

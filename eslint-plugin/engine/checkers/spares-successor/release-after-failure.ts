@@ -1,10 +1,11 @@
 /** Makes the work or the release fail, and checks the releases in the `catch` that then runs. */
-import { commandsWith } from '../../classify/trace-queries.js';
+import { comparesToken } from '../../explore/commands.js';
 import { catchAround, lastCallCaughtBy } from '../../explore/failures.js';
-import { comparesToken, type KeyContext } from '../../explore/key-context.js';
+import type { Plan } from '../../explore/plan.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
-import type { Plan } from '../../explore/trace.js';
+import { commandsWith } from '../../lock/uses.js';
 import type { Node } from '../../syntax.js';
+import type { KeyContext } from '../context.js';
 import { replayWithFault } from '../section/replays.js';
 import { checkExpiredLease } from './expired-lease.js';
 

@@ -1,10 +1,11 @@
 /** Reports WATCH on a shared connection: another request's EXEC cancels it, so the DEL can remove B's lock. */
-import { commandsOfStep, commandsWith } from '../../classify/trace-queries.js';
-import type { KeyContext } from '../../explore/key-context.js';
+import { commandsOfStep } from '../../explore/trace-queries.js';
 import { readVariable } from '../../interpreter/patterns.js';
 import type { TraceEvent } from '../../interpreter/run.js';
+import { commandsWith } from '../../lock/uses.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import { unwrapExpression } from '../../syntax.js';
+import type { KeyContext } from '../context.js';
 
 export function checkSharedWatch({ baselineTrace, keyState, uses, report }: KeyContext): void {
   for (const command of commandsWith(uses, 'delete').filter(({ name }) => name === 'del')) {

@@ -1,25 +1,21 @@
 /** Reports a request that finds the lock held, reads it and then deletes or renews it: the holder may change in between. */
 import { isMadeOfInputs } from '../../classify/success-path.js';
+import { entryOf } from '../../explore/call-stack.js';
+import { comparesToken, initialValue, readsKey } from '../../explore/commands.js';
 import { dependsOnReply, guardsCommand, readsValue } from '../../explore/control-dependence.js';
-import {
-  comparesToken,
-  damageToCompetitor,
-  entryOf,
-  hasEffect,
-  initialValue,
-  readsBeforeAcquire,
-  readsKey,
-  type KeyUse,
-  type LockContext,
-} from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
+import { flipBranch } from '../../explore/plan.js';
 import { blameSite, localSite } from '../../explore/sites.js';
-import { flipBranch, type Trace } from '../../explore/trace.js';
+import { readsBeforeAcquire } from '../../explore/trace-queries.js';
+import type { Trace } from '../../explore/trace.js';
 import type { Branch } from '../../interpreter/run.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { isTakeoverName } from '../../knowledge/vocabulary.js';
+import { damageToCompetitor } from '../../lock/competitor.js';
+import { hasEffect, type KeyUse } from '../../lock/uses.js';
 import type { Command, Interleaving, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import type { LockContext } from '../context.js';
 import { comparesWithOwnRead, describeClientCheck } from './expired-lease.js';
 
 const MAX_FLIPS = 3;

@@ -1,9 +1,8 @@
 /** Where the function that acquires and releases a lock has the stored value, by the values of one run. */
-import { callStack } from '../../explore/key-context.js';
+import { callsBelow, callStack } from '../../explore/call-stack.js';
 import { fresh, leavesOf, propertyIn, type Fresh, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
-import { callsBelow } from '../section/section.js';
 import { sectionOf, type HeldKey } from '../section/traced-work.js';
 import { tokenSourcesOf } from './token-sources.js';
 

@@ -1,11 +1,11 @@
 /** Finds the call in the analysed file that is responsible for a lock's value. */
-import { listVariableParts } from '../../classify/stored-value.js';
 import { argumentsOf } from '../../explore/arguments.js';
-import { callStack, type Report } from '../../explore/key-context.js';
+import { callStack } from '../../explore/call-stack.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import { groupBy } from '../../groups.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { isRawMethod } from '../../knowledge/command-aliases.js';
+import { listVariableParts } from '../../lock/stored-value.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { defineScan } from '../../scans.js';
 import {
@@ -19,6 +19,7 @@ import {
   type Node,
   type Program,
 } from '../../syntax.js';
+import type { Report } from '../context.js';
 
 /** A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. */
 export function findTokenSite(keyState: KeyState, program: Program): Pick<Report, 'site' | 'part'> {

@@ -1,6 +1,5 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
-import { containsFreshRandom, listVariableParts } from '../../classify/stored-value.js';
-import { initialValue } from '../../explore/key-context.js';
+import { initialValue } from '../../explore/commands.js';
 import {
   derivesFrom,
   hasFresh,
@@ -17,6 +16,7 @@ import { isHttpRequestName, isRequestContextName } from '../../knowledge/concurr
 import type { Defect } from '../../knowledge/defects.js';
 import { keepsPrecision } from '../../knowledge/generators.js';
 import { isBusinessName, isDurationName, isOwnerName } from '../../knowledge/vocabulary.js';
+import { containsFreshRandom, listVariableParts } from '../../lock/stored-value.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
 

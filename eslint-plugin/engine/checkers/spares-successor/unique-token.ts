@@ -1,27 +1,18 @@
 /** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
-import { isOfHolder } from '../../classify/behaviour.js';
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
-import { keyOnPath, listAcquisitions } from '../../classify/key-on-path.js';
-import { containsFreshRandom, isGivenAway, isRecord } from '../../classify/stored-value.js';
-import {
-  comparesToken,
-  creationKind,
-  hasEffect,
-  isCompareAndDelete,
-  isPartOfAcquire,
-  valueArgument,
-  type KeyContext,
-  type KeyUse,
-  type Report,
-} from '../../explore/key-context.js';
+import { comparesToken, creationKind, valueArgument } from '../../explore/commands.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Trace } from '../../explore/trace.js';
 import { isParameter, leavesOf, type Value } from '../../interpreter/values.js';
 import type { Caveat } from '../../knowledge/basis.js';
 import { isOwnerName } from '../../knowledge/vocabulary.js';
+import { isOfHolder, keyOnPath, listAcquisitions } from '../../lock/key-on-path.js';
+import { containsFreshRandom, isGivenAway, isRecord } from '../../lock/stored-value.js';
+import { hasEffect, isCompareAndDelete, isPartOfAcquire, type KeyUse } from '../../lock/uses.js';
 import { dependsOnInput, isSpecificPattern, patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
+import type { KeyContext, Report } from '../context.js';
 import { isReentry } from '../excludes/non-atomic-acquire.js';
 import { storesOwnerId } from '../lifetime/hold.js';
 import { isGuardedByDeadline } from './deadline-guard.js';

@@ -13,6 +13,7 @@ import {
   type Program,
   type TSESTree,
 } from '../../syntax.js';
+import type { CallRole } from '../host.js';
 import { listIndirectCallees } from './listed-functions.js';
 import { isNamedKey } from './named-keys.js';
 import {
@@ -21,7 +22,6 @@ import {
   renamedIn,
   roleOfCall,
   sendsDataCommand,
-  type CallRole,
   type Declarations,
 } from './roles.js';
 

@@ -20,6 +20,7 @@ import {
   type Node,
   type TSESTree,
 } from '../../syntax.js';
+import type { CallRole } from '../host.js';
 import {
   MAP_METHODS,
   mayCallLocal,
@@ -31,7 +32,7 @@ import {
 import { findClosedSections } from './closed-sections.js';
 import { findIndirectAcquires } from './indirect-acquires.js';
 import { isInitialisation } from './initialisations.js';
-import { isVisibleAcquire, specOfMethod, type CallRole, type CallRoles } from './roles.js';
+import { isVisibleAcquire, specOfMethod, type CallRoles } from './roles.js';
 import { leavesTokenToCaller } from './token-sources.js';
 
 export interface OwnHelper {

@@ -14,22 +14,13 @@ import {
   unwrapExpression,
   type Node,
 } from '../../syntax.js';
-import type { Host } from '../trace.js';
+import type { Helper, ProjectView } from '../host.js';
 import { prescanWith, type Prescan } from './index.js';
 import { bindingsIn, exportsIn, importsOf, type Import } from './module-bindings.js';
-import { rolesOf, type CallRole } from './roles.js';
+import { rolesOf } from './roles.js';
 import { typeNameIn } from './type-names.js';
 
-/** A function that acquires or releases on behalf of its caller. */
-export interface Helper {
-  /** The name that it is called by. */
-  readonly name: string;
-  readonly role: CallRole;
-  /** The export that leads to it: the function itself, or a class, object or factory. `*` stands for any export. */
-  readonly holder: string;
-}
-
-type HelperHost = Pick<Host, 'annotationAt' | 'helpersOf' | 'helpersReceivedBy' | 'names'>;
+type HelperHost = Pick<ProjectView, 'annotationAt' | 'helpersOf' | 'helpersReceivedBy' | 'names'>;
 
 /** Prescans a file with the roles of its imported, received and configured helpers. */
 export function linkFile(file: SourceFile, host: HelperHost): Prescan {

@@ -13,6 +13,7 @@ import {
   type Node,
   type Program,
 } from '../../syntax.js';
+import type { CallRole } from '../host.js';
 import {
   buildCallGraph,
   MAP_METHODS,
@@ -29,7 +30,6 @@ import {
   isNamedLikeRedis,
   isVisibleAcquire,
   specOfMethod,
-  type CallRole,
   type Declarations,
 } from './roles.js';
 

@@ -19,7 +19,7 @@ import {
   type Program,
   type TSESTree,
 } from '../../syntax.js';
-import type { Host } from '../trace.js';
+import type { ProjectView } from '../host.js';
 import { linkFile } from './imported-helpers.js';
 import type { Prescan } from './index.js';
 import { suggestsLock } from './named-keys.js';
@@ -97,7 +97,7 @@ const pushesToParameter = (call: Node): boolean =>
   calledName(call) === 'push' && parameterNames(functionAround(call) ?? call).includes(receiverName(call));
 
 /** True if the syntax alone shows that the file has no lock of its own. */
-export function isLockFree(program: Program, host: Host): boolean {
+export function isLockFree(program: Program, host: ProjectView): boolean {
   const scan = linkFile({ path: host.path, program }, host);
   if (scan.mayHaveDeclaredLock) return false;
   if (!scan.mayHaveOwnLock || (scan.lockFunctions.size === 0 && !scan.acquiresAtTopLevel)) return true;

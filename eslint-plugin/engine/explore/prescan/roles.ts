@@ -3,6 +3,7 @@ import { hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandsOfKind, commandSpec, type CommandSpec } from '../../knowledge/commands.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
+import { isLogMethod } from '../../knowledge/logging.js';
 import {
   hasLockWord,
   isClientName,
@@ -28,9 +29,8 @@ import {
   type Program,
   type TSESTree,
 } from '../../syntax.js';
-import type { Host } from '../trace.js';
+import type { CallRole, ProjectView } from '../host.js';
 import { receivesLockKey } from './named-keys.js';
-import { isLogMethod } from '../../knowledge/logging.js';
 
 /** The role that a command can play in a lock. */
 const COMMAND_ROLES: CallRoles = new Map([
@@ -55,9 +55,6 @@ export type CallRoles = ReadonlyMap<string, CallRole>;
 
 export const isBareRelease = (name: string, call: Node): boolean =>
   LIBRARY_RELEASES.has(name) && call.type === 'CallExpression' && call.arguments.length < 2;
-
-/** `release` includes renewals and existence tests. */
-export type CallRole = 'acquire' | 'release' | 'receivesKey' | null;
 
 /** The bindings seen so far: aliases of commands and helpers, and variables that hold a lock key. */
 interface Bindings {
@@ -252,7 +249,7 @@ export function firstWord({ arguments: [first] }: TSESTree.CallExpression): stri
 
 /** What the project adds to the syntax of a file. */
 export interface Declarations {
-  readonly annotationAt?: Host['annotationAt'];
+  readonly annotationAt?: ProjectView['annotationAt'];
   /** Imported and configured lock helpers. */
   readonly roles: CallRoles;
   /** The imported names that lead to a helper. */

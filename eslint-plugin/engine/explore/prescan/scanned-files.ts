@@ -2,18 +2,18 @@
 import { Files, type SourceFile } from '../../interpreter/files.js';
 import { isLibrary } from '../../knowledge/libraries.js';
 import type { Program } from '../../syntax.js';
-import type { Host } from '../trace.js';
+import type { ProjectView } from '../host.js';
 import { linkFile } from './imported-helpers.js';
 import type { Prescan } from './index.js';
 
 export class ScannedFiles extends Files {
   private readonly scans = new Map<Program, Prescan>();
   private readonly paths: Map<Program, string>;
-  private readonly host: Host;
+  private readonly host: ProjectView;
 
-  constructor(program: Program, host: Host) {
+  constructor(program: Program, host: ProjectView) {
     const paths = new Map([[program, host.path]]);
-    const resolve: Host['resolve'] = (from, source) => {
+    const resolve: ProjectView['resolve'] = (from, source) => {
       const file = isLibrary(source) ? null : host.resolve(from, source);
       if (file && !paths.has(file.program)) paths.set(file.program, file.path);
       return file;

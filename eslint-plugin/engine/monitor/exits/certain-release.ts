@@ -1,5 +1,6 @@
 /** Recognises a release that no failure can skip, so that no failure has to be replayed. */
-import { callsBelow, siteIn, type Section } from '../../checkers/section/section.js';
+import { siteIn, type Section } from '../../checkers/section/section.js';
+import { callsBelow } from '../../explore/call-stack.js';
 import { identifiersIn, writtenIn } from '../../interpreter/facts.js';
 import { contains, type Node, type TSESTree } from '../../syntax.js';
 

@@ -1,24 +1,26 @@
 /** Every exit releases it: whichever way a request takes out of its section, the key is gone or other code can release it. */
 import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
 import { describeEarlyExit, describeFailure, findOtherExit } from '../../checkers/exits/lock-leak.js';
-import { deletesRelayedKey, describeCourse } from '../../checkers/lifetime/course.js';
 import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
 import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
-import { locateEvent, siteIn, type Section } from '../../checkers/section/section.js';
+import { siteIn, type Section } from '../../checkers/section/section.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { isHeartbeat, runsAtExit } from '../../classify/behaviour.js';
-import { keyOnPath } from '../../classify/key-on-path.js';
-import { isGivenAway, listRandomParts } from '../../classify/stored-value.js';
-import { tracesWithKey } from '../../classify/trace-index.js';
-import { actsOn, commandsWith, isSettled } from '../../classify/trace-queries.js';
-import { runContended } from '../../explore/contended-run.js';
+import { isHeartbeat } from '../../classify/behaviour.js';
+import { hasSameCalls, locateEvent, runsAtExit } from '../../explore/call-stack.js';
+import { actsOn, initialValue } from '../../explore/commands.js';
 import { catchAround } from '../../explore/failures.js';
-import { hasEffect, hasSameCalls, initialValue, recordsResult, usesOf } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
+import { isSettled } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { isReleaseName } from '../../knowledge/vocabulary.js';
+import { runContended } from '../../lock/contended-run.js';
+import { deletesRelayedKey, describeCourse } from '../../lock/course.js';
+import { keyOnPath } from '../../lock/key-on-path.js';
+import { isGivenAway, listRandomParts } from '../../lock/stored-value.js';
+import { tracesWithKey } from '../../lock/trace-index.js';
+import { commandsWith, hasEffect, listKeyUses, recordsResult } from '../../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.js';
@@ -87,7 +89,7 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
 function findKeyStillHeld(trace: Trace, path: Section): KeyState | undefined {
   const { keyStates, acquired } = trace.server;
   const isFreedTooLate = (held: KeyState): boolean =>
-    commandsWith(usesOf(trace, held), 'delete').some(runsAtExit);
+    commandsWith(listKeyUses(trace, held), 'delete').some(runsAtExit);
   return [...keyStates, ...acquired.filter(isFreedTooLate)].find(
     ({ holder, symbolicKey, acquire }) =>
       holder === 'A' &&

@@ -1,17 +1,19 @@
 /** Tells a run that leaks its key from one that keeps it for a reason, and from one that cannot happen. */
 import { takesRefusedSide } from '../../checkers/excludes/opaque-guards.js';
 import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
-import { callsBelow, type Section } from '../../checkers/section/section.js';
-import { listVariableParts } from '../../classify/stored-value.js';
-import { commandsWith, isFlippedIn, listTestsOf } from '../../classify/trace-queries.js';
-import { runContended } from '../../explore/contended-run.js';
+import type { Section } from '../../checkers/section/section.js';
+import { callsBelow } from '../../explore/call-stack.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
+import { isFlippedIn, listTestsOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import { withoutConversions } from '../../interpreter/operators.js';
 import { concat, isCallResult, isUndefined, leavesOf, truth, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
+import { runContended } from '../../lock/contended-run.js';
+import { listVariableParts } from '../../lock/stored-value.js';
+import { commandsWith } from '../../lock/uses.js';
 import { someInput } from '../../models/databases/queries.js';
 import type { Effect, KeyState } from '../../models/redis/server.js';
 import { contains, type Node } from '../../syntax.js';

@@ -1,5 +1,6 @@
 /** Reads from the syntax by which statements a request can leave a critical section before its release. */
-import { callsBelow, siteWithin, type Section } from '../../checkers/section/section.js';
+import type { Section } from '../../checkers/section/section.js';
+import { callsBelow, siteWithin } from '../../explore/call-stack.js';
 import { once } from '../../memoize.js';
 import {
   alwaysExits,

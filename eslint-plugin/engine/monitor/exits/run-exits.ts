@@ -1,9 +1,11 @@
 /** Collects a run for each way in which a request can leave a critical section without passing its release. */
 import type { Section } from '../../checkers/section/section.js';
-import { listVariableParts } from '../../classify/stored-value.js';
+import { execute } from '../../explore/execute.js';
+import { flipBranch } from '../../explore/plan.js';
 import { localSite } from '../../explore/sites.js';
-import { execute, flipBranch, type Trace } from '../../explore/trace.js';
+import type { Trace } from '../../explore/trace.js';
 import { derivesFrom } from '../../interpreter/values.js';
+import { listVariableParts } from '../../lock/stored-value.js';
 import { ancestorsInFunction, contains, type Node } from '../../syntax.js';
 import { listOpenExits, listStretches, type Stretch } from './open-exits.js';
 import { steerToExit } from './steer-to-exit.js';

@@ -1,10 +1,12 @@
 /** Finds a run in which a request takes a given exit while it holds the lock. */
 import type { Section } from '../../checkers/section/section.js';
-import { runContended } from '../../explore/contended-run.js';
+import { execute } from '../../explore/execute.js';
 import { lastCallCaughtBy } from '../../explore/failures.js';
-import { execute, flipBranch, type Plan, type Trace } from '../../explore/trace.js';
+import { flipBranch, type Plan } from '../../explore/plan.js';
+import type { Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Branch } from '../../interpreter/run.js';
+import { runContended } from '../../lock/contended-run.js';
 import type { Command } from '../../models/redis/server.js';
 import {
   ancestorsInFunction,

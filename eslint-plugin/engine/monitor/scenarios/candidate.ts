@@ -1,13 +1,15 @@
 /** Runs the process of a candidate, once as the leader and once as a follower. */
 import type { Section } from '../../checkers/section/section.js';
-import { isExternal, listWork, type Work } from '../../checkers/section/work.js';
+import { callStack } from '../../explore/call-stack.js';
 import { listAccessors, type Subject } from '../../explore/callers.js';
-import { contentionPoint } from '../../explore/contended-run.js';
-import { callStack, initialValue } from '../../explore/key-context.js';
-import type { Process } from '../../explore/process.js';
-import { execute, type Plan, type Trace } from '../../explore/trace.js';
+import { initialValue } from '../../explore/commands.js';
+import { execute } from '../../explore/execute.js';
+import type { Plan, Process } from '../../explore/plan.js';
+import type { Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import { derivesFrom, type Value } from '../../interpreter/values.js';
+import { contentionPoint } from '../../lock/contended-run.js';
+import { isExternal, listWork, type Work } from '../../lock/work.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains, type Node } from '../../syntax.js';
 import { isAmong } from './changes.js';

@@ -1,8 +1,8 @@
 /** Tells the work that changes something from that which only reads, waits or answers. */
 import { isWritingQuery } from '../../checkers/section/traced-work.js';
-import type { Work } from '../../checkers/section/work.js';
 import type { Trace } from '../../explore/trace.js';
 import { isResponseName } from '../../knowledge/writes.js';
+import type { Work } from '../../lock/work.js';
 import { queriesOf, type Query } from '../../models/databases/queries.js';
 import { receiverName } from '../../syntax.js';
 

@@ -1,21 +1,27 @@
 /** Judges the work of a hold's later request, by comparing its run as the owner with the one in which B has taken the key. */
 import { timeToLive } from '../../checkers/ends/time-to-live.js';
-import { promiseUseOf } from '../../checkers/section/promise-use.js';
-import { commonCall, type Located, type Section } from '../../checkers/section/section.js';
-import { isInHelper, listWork, type Work } from '../../checkers/section/work.js';
+import type { Section } from '../../checkers/section/section.js';
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { enclosingHandler } from '../../classify/behaviour.js';
 import type { LaterRequest } from '../../classify/later-requests.js';
-import { idOfVariables } from '../../classify/stored-value.js';
-import { entryCallOf } from '../../classify/trace-queries.js';
+import {
+  callStack,
+  commonCall,
+  enclosingHandler,
+  entryCallOf,
+  type Located,
+} from '../../explore/call-stack.js';
+import { creationKind, readsKey } from '../../explore/commands.js';
 import { dependsOnReply } from '../../explore/control-dependence.js';
-import { callStack, creationKind, readsKey, triesToRelease, usesOf } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
 import { isCompletionName, isValidationName } from '../../knowledge/vocabulary.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
+import { idOfVariables } from '../../lock/stored-value.js';
+import { listKeyUses, triesToRelease } from '../../lock/uses.js';
+import { isInHelper, listWork, type Work } from '../../lock/work.js';
 import { methodOf, queriesOf, someInput, type Query } from '../../models/databases/queries.js';
 import { isConditionalWrite } from '../../models/databases/updates.js';
 import type { Command } from '../../models/redis/server.js';
@@ -134,7 +140,7 @@ function claimsSameItem({ trace, keyState }: LaterRequest): boolean {
       claim.acquire.number >= 0 &&
       creationKind(claim) === 'acquire' &&
       idOfVariables(claim.key) === idOfVariables(keyState.key) &&
-      !usesOf(trace, claim).some(triesToRelease),
+      !listKeyUses(trace, claim).some(triesToRelease),
   );
 }
 

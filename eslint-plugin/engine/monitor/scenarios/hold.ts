@@ -2,10 +2,11 @@
 import type { Section } from '../../checkers/section/section.js';
 import { listLaterRequests, runAsOwner, type LaterRequest } from '../../classify/later-requests.js';
 import { findCallers, subjectOf, type Caller, type Subject } from '../../explore/callers.js';
-import { comparesToken } from '../../explore/key-context.js';
+import { comparesToken } from '../../explore/commands.js';
+import { execute } from '../../explore/execute.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
-import { execute, type Trace } from '../../explore/trace.js';
+import type { Trace } from '../../explore/trace.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
 import { contains, type Node } from '../../syntax.js';
 import type { Outcome } from '../invariant.js';

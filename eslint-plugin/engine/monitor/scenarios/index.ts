@@ -1,7 +1,7 @@
 /** A hold and a leadership outlive the request that acquires them, so the monitor plays the rest of their life. */
 import type { Section } from '../../checkers/section/section.js';
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { runContended } from '../../explore/contended-run.js';
+import { runContended } from '../../lock/contended-run.js';
 import type { Outcome } from '../invariant.js';
 import { stageLeadership, type Leadership } from './candidate.js';
 import { lateOwnerStaysOut, ownerEndsHold, stageHold, type Hold } from './hold.js';

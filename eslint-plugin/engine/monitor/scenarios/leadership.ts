@@ -1,9 +1,5 @@
 /** Two scenarios of a leadership: a process that is refused the key, and a leader that loses it. */
-import { promiseUseOf } from '../../checkers/section/promise-use.js';
-import { commonCall } from '../../checkers/section/section.js';
-import type { Work } from '../../checkers/section/work.js';
-import { eventIds } from '../../explore/contended-run.js';
-import { callStack } from '../../explore/key-context.js';
+import { callStack, commonCall } from '../../explore/call-stack.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
@@ -11,6 +7,9 @@ import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, isCallResult, leavesOf, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
+import { eventIds } from '../../lock/contended-run.js';
+import { promiseUseOf } from '../../lock/promise-use.js';
+import type { Work } from '../../lock/work.js';
 import { someInput } from '../../models/databases/queries.js';
 import type { Outcome } from '../invariant.js';
 import { judgeSuccessor } from '../spares-successor.js';

@@ -5,12 +5,12 @@
 import type { Section } from '../../checkers/section/section.js';
 import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { isCalledByOther, isSameKey } from '../../classify/later-requests.js';
-import { isRecord, leavesRequest } from '../../classify/stored-value.js';
-import { entryCallOf, failsToDelete } from '../../classify/trace-queries.js';
-import { comparesToken, initialValue } from '../../explore/key-context.js';
+import { entryCallOf } from '../../explore/call-stack.js';
+import { comparesToken, failsToDelete, initialValue } from '../../explore/commands.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import { isSameText } from '../../interpreter/spelling.js';
 import { derivesFrom, hasFresh, leavesOf, unwrapTemplate, type Value } from '../../interpreter/values.js';
+import { isRecord, leavesRequest } from '../../lock/stored-value.js';
 import { dependsOnInput, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { childrenOf, type Node } from '../../syntax.js';

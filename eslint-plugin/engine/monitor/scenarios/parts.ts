@@ -1,13 +1,12 @@
 /** Finds the code that makes up the process of a candidate: what starts its campaign, and what asks whether it leads. */
 import type { Section } from '../../checkers/section/section.js';
-import { isSameRequest } from '../../classify/behaviour.js';
 import {
   isCalledByOther,
   isSameKey,
   listLaterRequests,
   type LaterRequest,
 } from '../../classify/later-requests.js';
-import { entryCallOf, isSettled } from '../../classify/trace-queries.js';
+import { callStack, entryCallOf } from '../../explore/call-stack.js';
 import {
   findCallers,
   findFunctions,
@@ -16,12 +15,15 @@ import {
   type Caller,
   type Subject,
 } from '../../explore/callers.js';
-import { callStack, hasEffect, stepIndexOf, usesOf } from '../../explore/key-context.js';
+import { execute } from '../../explore/execute.js';
+import type { Step } from '../../explore/plan.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { execute, type AnalysisContext, type Step, type Trace } from '../../explore/trace.js';
+import { isSameRequest, isSettled, stepIndexOf } from '../../explore/trace-queries.js';
+import type { AnalysisContext, Trace } from '../../explore/trace.js';
 import { identifiersIn, writtenIn } from '../../interpreter/facts.js';
 import type { SourceFile } from '../../interpreter/files.js';
 import { isReleaseName, isStopName } from '../../knowledge/vocabulary.js';
+import { hasEffect, listKeyUses } from '../../lock/uses.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node } from '../../syntax.js';
 import { findAttempt } from './failed-release.js';
@@ -104,7 +106,7 @@ function listCampaigns({ keyState, traces }: Section): Part[] {
 
 /** A `stop` may acquire too, only to find out whether it leads, and then releases at once. */
 function isProbe(held: KeyState, trace: Trace): boolean {
-  const [next] = usesOf(trace, held);
+  const [next] = listKeyUses(trace, held);
   if (!next || !hasEffect(next, 'delete') || next.command.activation.background) return false;
   const between = trace.events.slice(held.acquire.eventIndex, next.command.eventIndex);
   return isSameRequest(next.command, held.acquire, trace) && !between.some(isSettled);

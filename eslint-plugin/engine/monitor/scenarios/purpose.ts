@@ -3,13 +3,13 @@
  * the names of the request and of its work, and the states that the work is given. The first word that says either decides, unless the
  * work is given a state such as `paid` and none such as `cancelled`.
  */
-import { callsBelow, commonCall, siteIn } from '../../checkers/section/section.js';
-import type { Work } from '../../checkers/section/work.js';
+import { siteIn } from '../../checkers/section/section.js';
 import { isInCatch } from '../../classify/success-path.js';
-import { callStack } from '../../explore/key-context.js';
+import { callsBelow, callStack, commonCall } from '../../explore/call-stack.js';
 import type { Trace } from '../../explore/trace.js';
 import { leavesOf, type Value } from '../../interpreter/values.js';
 import { isCancellationName, isCompletionName } from '../../knowledge/vocabulary.js';
+import type { Work } from '../../lock/work.js';
 import type { Command } from '../../models/redis/server.js';
 import { ancestorsOf, functionName, lastName, type Node } from '../../syntax.js';
 import { queryOf } from './changes.js';

@@ -1,11 +1,11 @@
 /** The last scenario of a leadership: the leader resigns. The key is gone, unless it has become B's. */
 import { findUnsentRelease, isNeverMentioned } from '../../checkers/releases/scripts.js';
 import { describeOrder, type Section } from '../../checkers/section/section.js';
-import { runsAtExit } from '../../classify/behaviour.js';
-import { keyOnPath } from '../../classify/key-on-path.js';
-import { comparesToken, hasSameCalls } from '../../explore/key-context.js';
+import { hasSameCalls, runsAtExit } from '../../explore/call-stack.js';
+import { comparesToken } from '../../explore/commands.js';
 import { localSite } from '../../explore/sites.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { keyOnPath } from '../../lock/key-on-path.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import { causes, type Command } from '../../models/redis/server.js';
 import { isFunction } from '../../syntax.js';

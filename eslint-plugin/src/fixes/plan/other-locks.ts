@@ -18,7 +18,7 @@ import type { Edit, FileChange } from '../result.js';
 import { applyEdits, WORD } from './apply.js';
 
 /** An outermost function that acquires a lock, and assigns only to its own variables. */
-interface Section {
+interface LockingFunction {
   readonly fn: FunctionNode;
   readonly name: string;
   readonly words: ReadonlySet<string>;
@@ -62,13 +62,13 @@ export function withoutOtherLocks(file: OpenFile, { before, edits }: FileChange)
 }
 
 /** `named` has the sections that code outside all sections refers to. */
-const listSections = once((file: OpenFile): { sections: Section[]; named: Set<string> } => {
+const listSections = once((file: OpenFile): { sections: LockingFunction[]; named: Set<string> } => {
   const owners = file
     .locks()
     .locks.flatMap(({ acquire }) => (acquire && functionsAround(acquire.call).at(-1)) ?? []);
   const sections = [...new Set(owners)]
     .filter((fn) => findFile(fn)?.path === file.path && isSelfContained(fn))
-    .map((fn): Section => {
+    .map((fn): LockingFunction => {
       const [start, end] = fn.body.range;
       const body = textOf(fn.body).slice(1, -1);
       const blank: Edit = { range: [start + 1, end - 1], text: body.replaceAll(/./g, ' ') };

@@ -21,7 +21,7 @@ import type { LockUse } from '../records/index.js';
 import { listCallsNamingOwner } from './old-owners.js';
 import type { RacingRun } from './racing-runs.js';
 import { isInApplication } from './sites/callers.js';
-import { chainOf, needsToken, usesOf, type Site } from './sites/index.js';
+import { chainOf, needsToken, usesAt, type Site } from './sites/index.js';
 import { RouteRecord } from './sites/record.js';
 import { findRequests } from './sites/requests.js';
 import { keyAt } from './sites/same-key.js';
@@ -45,7 +45,7 @@ export function listOtherUsesOfKey(
   const patterns = listPatterns(node, stack);
   const mayBeKey = (pattern: string): boolean =>
     patterns.some((own) => isSameKey(own, pattern) || matchesGlob(pattern, own) || own === '*');
-  const own = usesOf(sites);
+  const own = usesAt(sites);
   const twins = listTokenBranches(own);
   const counts = (sink: Flow): boolean =>
     !twins.some((call) => contains(call, sink.node) || sink.stack.includes(call)) &&

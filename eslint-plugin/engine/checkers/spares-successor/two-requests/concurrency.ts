@@ -1,5 +1,5 @@
 /** Recognises calls that a program starts side by side, and the loop that it starts only once. */
-import { callStack } from '../../../explore/key-context.js';
+import { callStack } from '../../../explore/call-stack.js';
 import type { Activation } from '../../../interpreter/scope.js';
 import type { Command } from '../../../models/redis/server.js';
 import { ancestorsOf, contains, someOwnNode, type Node } from '../../../syntax.js';

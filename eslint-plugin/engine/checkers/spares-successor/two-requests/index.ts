@@ -3,12 +3,13 @@
  * one place. Every other lock leaves with a basis: the run, or the assumption that stands in for it.
  */
 import { isAcquiredElsewhere } from '../../../classify/acquired-elsewhere.js';
-import type { KeyOnPath } from '../../../classify/key-on-path.js';
-import { callStack, type KeyContext } from '../../../explore/key-context.js';
+import { callStack } from '../../../explore/call-stack.js';
 import { localSite } from '../../../explore/sites.js';
 import type { Trace } from '../../../explore/trace.js';
+import type { KeyOnPath } from '../../../lock/key-on-path.js';
 import type { Node } from '../../../syntax.js';
 import { entryFunctionOf, findOwnRuns } from '../../closed-functions.js';
+import type { KeyContext } from '../../context.js';
 import { runTwoRequests, type OverlapResult } from './outcome.js';
 import { findRepeatedCall } from './repeated-call.js';
 import { judge, judgeHalf, releaseOf } from './verdict.js';

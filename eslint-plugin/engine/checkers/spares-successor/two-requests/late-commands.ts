@@ -1,7 +1,7 @@
 /** What a request sends for a key in a run of two, and which token A presents once B holds it. */
-import { runsAtExit } from '../../../classify/behaviour.js';
+import { callStack, isSharedTask, runsAtExit } from '../../../explore/call-stack.js';
+import { comparesToken } from '../../../explore/commands.js';
 import { readsValue } from '../../../explore/control-dependence.js';
-import { callStack, comparesToken, isSharedTask } from '../../../explore/key-context.js';
 import type { Trace } from '../../../explore/trace.js';
 import type { Value } from '../../../interpreter/values.js';
 import { symbolicKeyOf } from '../../../models/redis/keys.js';

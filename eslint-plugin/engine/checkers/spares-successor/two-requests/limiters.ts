@@ -1,5 +1,5 @@
 /** Finds an in-process mutex or queue in front of an acquire. Its code is not run, so the run lets both requests through. */
-import { callStack } from '../../../explore/key-context.js';
+import { callStack } from '../../../explore/call-stack.js';
 import type { Trace } from '../../../explore/trace.js';
 import { identifiersIn } from '../../../interpreter/facts.js';
 import type { TraceEvent } from '../../../interpreter/run.js';

@@ -1,10 +1,12 @@
 /** Runs two overlapping requests for a lock, and reads from the trace whether their tokens stay apart. */
-import type { KeyOnPath } from '../../../classify/key-on-path.js';
-import { inputsOf } from '../../../classify/stored-value.js';
-import { hasEffect, initialValue } from '../../../explore/key-context.js';
-import { keyOfRequest, type Overlap } from '../../../explore/overlap.js';
+import { initialValue } from '../../../explore/commands.js';
+import { keyOfRequest } from '../../../explore/overlap.js';
+import type { Overlap } from '../../../explore/plan.js';
 import type { Trace } from '../../../explore/trace.js';
 import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../../interpreter/values.js';
+import type { KeyOnPath } from '../../../lock/key-on-path.js';
+import { inputsOf } from '../../../lock/stored-value.js';
+import { hasEffect } from '../../../lock/uses.js';
 import { causes, type Command, type KeyState } from '../../../models/redis/server.js';
 import { isResultDiscarded, type Node } from '../../../syntax.js';
 import { commandsOf, presentsToken } from './late-commands.js';

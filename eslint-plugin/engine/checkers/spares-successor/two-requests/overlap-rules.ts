@@ -2,13 +2,11 @@
  * The run makes two requests overlap by force. The rules here decide whether the program can do that by itself. An assumption or a
  * gap from one of them withholds the report, so each names the code that it is meant for.
  */
-import { enclosingHandler } from '../../../classify/behaviour.js';
-import { inputsOf } from '../../../classify/stored-value.js';
-import { entryCallOf } from '../../../classify/trace-queries.js';
-import { entryOf, type KeyContext } from '../../../explore/key-context.js';
+import { enclosingHandler, entryCallOf, entryOf } from '../../../explore/call-stack.js';
 import { isListItem, isParameter, somePart, type Value } from '../../../interpreter/values.js';
 import type { Caveat } from '../../../knowledge/basis.js';
 import { isIterationName, isStartupHook, isStartupName } from '../../../knowledge/concurrency.js';
+import { inputsOf } from '../../../lock/stored-value.js';
 import type { Command } from '../../../models/redis/server.js';
 import {
   ancestorsOf,
@@ -19,6 +17,7 @@ import {
   isResultDiscarded,
   lastName,
 } from '../../../syntax.js';
+import type { KeyContext } from '../../context.js';
 import { isSweep } from '../../protection/inconsequential-loss.js';
 import { isMainLoop, runsInPool } from './concurrency.js';
 import { classOf, findRequestScope, hasModuleInstance, hasSingletonDecorator } from './lifetimes.js';

@@ -1,9 +1,10 @@
 /** Finds an owner check that looks at only a part of the value, so that B's key passes although the two values differ. */
-import { replayExpiry, type KeyOnPath } from '../../../classify/key-on-path.js';
+import { initialValue } from '../../../explore/commands.js';
 import { readsValue } from '../../../explore/control-dependence.js';
-import { damageToCompetitor, initialValue } from '../../../explore/key-context.js';
 import type { Trace } from '../../../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../../../interpreter/values.js';
+import { damageToCompetitor } from '../../../lock/competitor.js';
+import { replayExpiry, type KeyOnPath } from '../../../lock/key-on-path.js';
 import { dependsOnInput } from '../../../models/redis/keys.js';
 import type { Command, KeyState } from '../../../models/redis/server.js';
 import { commandsOf, presentsToken } from './late-commands.js';

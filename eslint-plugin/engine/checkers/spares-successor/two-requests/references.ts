@@ -1,6 +1,7 @@
 /** How a file starts its own functions. */
 import { groupBy } from '../../../groups.js';
 import { isIterationName } from '../../../knowledge/concurrency.js';
+import { promiseUseOf } from '../../../lock/promise-use.js';
 import { defineScan } from '../../../scans.js';
 import {
   ancestorsInFunction,
@@ -15,7 +16,6 @@ import {
   type Node,
   type Program,
 } from '../../../syntax.js';
-import { promiseUseOf } from '../../section/promise-use.js';
 
 /** For each name, where it occurs. */
 const findNames = defineScan('uses of names', (root: Node) =>

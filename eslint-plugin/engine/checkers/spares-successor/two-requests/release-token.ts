@@ -1,11 +1,13 @@
 /** Checks that a release offers the token of its own acquire. The run assumes that a comparison with an unknown value holds for A only. */
-import { isOfHolder } from '../../../classify/behaviour.js';
-import { containsFreshRandom, listRandomParts, listVariableParts } from '../../../classify/stored-value.js';
-import { comparesToken, entryOf, initialValue, type KeyContext } from '../../../explore/key-context.js';
+import { entryOf } from '../../../explore/call-stack.js';
+import { comparesToken, initialValue } from '../../../explore/commands.js';
 import { derivesFrom, isMadeIn, leavesOf, type Value } from '../../../interpreter/values.js';
+import { isOfHolder } from '../../../lock/key-on-path.js';
+import { containsFreshRandom, listRandomParts, listVariableParts } from '../../../lock/stored-value.js';
 import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
 import { dependsOnInput } from '../../../models/redis/keys.js';
 import type { Command } from '../../../models/redis/server.js';
+import type { KeyContext } from '../../context.js';
 import { isCutFromParts } from '../token-sources.js';
 
 /** True if the release gets neither the part of the value that identifies this acquisition, nor a token from its own caller. */

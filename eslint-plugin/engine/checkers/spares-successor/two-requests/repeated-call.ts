@@ -1,7 +1,7 @@
 /** Chooses the call that request B repeats. */
-import { isSpeltFrom } from '../../../classify/stored-value.js';
-import { callStack, stepIndexOf, type KeyContext } from '../../../explore/key-context.js';
-import type { Overlap } from '../../../explore/overlap.js';
+import { callStack } from '../../../explore/call-stack.js';
+import type { Overlap } from '../../../explore/plan.js';
+import { stepIndexOf } from '../../../explore/trace-queries.js';
 import { ERROR_NAME } from '../../../interpreter/external-calls.js';
 import type { Activation } from '../../../interpreter/scope.js';
 import type { Value } from '../../../interpreter/values.js';
@@ -11,9 +11,11 @@ import {
   isOneShotName,
   isRegistrationName,
 } from '../../../knowledge/concurrency.js';
+import { isDetached } from '../../../lock/promise-use.js';
+import { isSpeltFrom } from '../../../lock/stored-value.js';
 import type { Command } from '../../../models/redis/server.js';
 import { boundNames, functionName, isFunction, lastName, unwrapExpression } from '../../../syntax.js';
-import { isDetached } from '../../section/promise-use.js';
+import type { KeyContext } from '../../context.js';
 
 export interface RepeatedCall {
   readonly repeats: Overlap['repeats'];

@@ -6,6 +6,7 @@ import { isInCatch } from '../../../classify/success-path.js';
 import type { Host } from '../../../explore/trace.js';
 import { hasDecorators } from '../../../interpreter/class-layout.js';
 import { isIterationName, isRegistrationName } from '../../../knowledge/concurrency.js';
+import { isDetached, promiseUseOf } from '../../../lock/promise-use.js';
 import {
   ancestorsInFunction,
   ancestorsOf,
@@ -17,7 +18,6 @@ import {
   type FunctionNode,
   type Node,
 } from '../../../syntax.js';
-import { isDetached, promiseUseOf } from '../../section/promise-use.js';
 import { isStartedSideBySide } from './references.js';
 
 type ReferencesTo = NonNullable<Host['referencesTo']>;

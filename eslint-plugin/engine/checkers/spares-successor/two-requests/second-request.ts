@@ -2,9 +2,10 @@
  * Runs request B at a chosen moment of A's path, so that the race of a finding shows what B really does. A is paused there, and B
  * makes the call that led A to its acquire, with the same arguments.
  */
-import { callStack } from '../../../explore/key-context.js';
-import type { Arrival, Overlap } from '../../../explore/overlap.js';
-import { execute, type Trace } from '../../../explore/trace.js';
+import { callStack } from '../../../explore/call-stack.js';
+import { execute } from '../../../explore/execute.js';
+import type { Arrival, Overlap } from '../../../explore/plan.js';
+import type { Trace } from '../../../explore/trace.js';
 import type { Command, KeyState } from '../../../models/redis/server.js';
 import { findRepeatedCall } from './repeated-call.js';
 

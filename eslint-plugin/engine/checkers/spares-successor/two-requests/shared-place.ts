@@ -1,10 +1,10 @@
 /** Finds where two overlapping requests met. An object for each request keeps them apart only if they met in that object. */
-import { listVariableParts } from '../../../classify/stored-value.js';
-import { initialValue } from '../../../explore/key-context.js';
+import { initialValue } from '../../../explore/commands.js';
 import type { Run } from '../../../interpreter/run.js';
 import type { Activation, Scope } from '../../../interpreter/scope.js';
 import type { Write } from '../../../interpreter/second-request.js';
 import { derivesFrom, type Value } from '../../../interpreter/values.js';
+import { listVariableParts } from '../../../lock/stored-value.js';
 import { contains } from '../../../syntax.js';
 import { isSingletonService } from './lifetimes.js';
 import type { Overlapping } from './outcome.js';

@@ -1,25 +1,20 @@
 /** Judges the token of one lock on one path: a finding, or the run, assumption or gap that its verdict rests on. */
 import { fileWithPattern } from '../../../classify/acquired-elsewhere.js';
-import { isOfHolder } from '../../../classify/behaviour.js';
-import type { KeyOnPath } from '../../../classify/key-on-path.js';
-import { commandsWith } from '../../../classify/trace-queries.js';
-import { withLockBudget } from '../../../explore/budget.js';
-import {
-  callStack,
-  comparesToken,
-  initialValue,
-  triesToRelease,
-  type KeyContext,
-} from '../../../explore/key-context.js';
+import { callStack } from '../../../explore/call-stack.js';
+import { comparesToken, initialValue } from '../../../explore/commands.js';
+import { withLockBudget } from '../../../explore/path.js';
 import { localSite } from '../../../explore/sites.js';
 import { assignmentsTo } from '../../../interpreter/facts.js';
 import type { Activation } from '../../../interpreter/scope.js';
 import { hasFresh, isApproximate, isCallResult, isMadeIn, leavesOf } from '../../../interpreter/values.js';
 import type { Caveat } from '../../../knowledge/basis.js';
 import { leavesTokenToProgram } from '../../../knowledge/libraries.js';
+import { isOfHolder, type KeyOnPath } from '../../../lock/key-on-path.js';
+import { commandsWith, triesToRelease } from '../../../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
 import type { Command, KeyState } from '../../../models/redis/server.js';
 import type { FunctionNode, Node } from '../../../syntax.js';
+import type { KeyContext } from '../../context.js';
 import { listFailurePaths } from '../release-after-failure.js';
 import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
 import { findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';

@@ -9,7 +9,7 @@ import {
   needsToken,
   outlineSites,
   pairedSitesOf,
-  usesOf,
+  usesAt,
 } from '../../../project/description/sites/index.js';
 import { readsOnlyFields, scriptTextOf } from '../../../project/description/uses/roles.js';
 import type { OpenFile } from '../../../project/interfaces.js';
@@ -37,7 +37,7 @@ import { assertValueFits, isRecord } from '../command/stored-value.js';
 import { assertTakesCarrier, CARRIERS } from './carriers.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { findRefusal } from './early-refusal.js';
-import { carryInLease, isValuePrivate, matchInlineLock, type Section } from './lease.js';
+import { carryInLease, isValuePrivate, matchInlineLock, type InlineLock } from './lease.js';
 import { draftFirstStep } from './move/first-step.js';
 import { planMove } from './move/index.js';
 import { listSignatureChanges } from './move/match.js';
@@ -129,7 +129,7 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
   if (!request) {
     if (plan.changesValue && value.plainSet) decline('withoutNx', value.plainSet);
     assertRaceRemoved(plan, sites);
-    assertValueFits(usesOf(sites), plan.changesValue);
+    assertValueFits(usesAt(sites), plan.changesValue);
   }
   // A lease replaces the whole value, so a fix that keeps the user's SET is better than one that leaves that value unused.
   const hasLease = [...plan.refs.values()].some(({ isLease }) => isLease);
@@ -140,7 +140,7 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
   const routes = listRoutes(request?.sites ?? sites).filter(({ acquires }) => acquires.length > 0 || move);
   const caveats =
     request && move
-      ? listCaveats(plan, request.sites, usesOf(sites), listMovedCalls(move))
+      ? listCaveats(plan, request.sites, usesAt(sites), listMovedCalls(move))
       : listCaveats(plan, sites);
   const draft: Draft = {
     ...written,
@@ -179,7 +179,7 @@ export function swapInRuntime(
   file: OpenFile,
   lock: FileLock,
   title: 'useLease' | 'useWithLock',
-  write: (section: Section) => TokenPlan | null = carryInLease,
+  write: (section: InlineLock) => TokenPlan | null = carryInLease,
 ): Draft | null {
   const selected = lock.acquire && selectLock(descriptionOf(file, lock, PROJECT), lock.acquire.call);
   const section = selected && matchInlineLock(selected.sites);

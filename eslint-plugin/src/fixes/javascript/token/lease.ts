@@ -31,7 +31,7 @@ import type { Names } from '../text/names.js';
 import { TokenPlan } from './plan.js';
 import { bindResult } from './result-binding.js';
 
-export interface Section {
+export interface InlineLock {
   readonly acquire: JavaScriptUse;
   readonly release: JavaScriptUse;
   readonly ttlMs: string;
@@ -42,7 +42,7 @@ export interface Section {
 }
 
 /** A lease that is never released reports a loss, so only a release in `finally` qualifies. */
-export function matchInlineLock(sites: readonly Site[]): Section | null {
+export function matchInlineLock(sites: readonly Site[]): InlineLock | null {
   const [acquire, release, another] = sites.map(({ use }) => use);
   if (acquire?.role !== 'acquire' || release?.role !== 'release' || another) return null;
   if (sites[0]?.partners[0] !== sites[1] || deletesAmongOtherWork(release.command, release.key)) return null;
@@ -90,7 +90,7 @@ function isPlainAcquire({ command: { options }, call, key, value }: JavaScriptUs
 }
 
 /** True if the old value has no reader but the two commands, so that the lease's own token can take its place. */
-export function isValuePrivate({ acquire, release }: Section): boolean {
+export function isValuePrivate({ acquire, release }: InlineLock): boolean {
   const variable = acquire.value && bindingOf(acquire.value);
   const isLocal = variable && variable.scope.variableScope.block.type !== 'Program' && declaratorOf(variable);
   return (
@@ -103,7 +103,7 @@ export function isValuePrivate({ acquire, release }: Section): boolean {
 
 /** @param options further ones for the acquire, as code */
 export function carryInLease(
-  { acquire, release, ttlMs, statement }: Section,
+  { acquire, release, ttlMs, statement }: InlineLock,
   options: readonly string[] = [],
 ): TokenPlan {
   const plan = new TokenPlan();
@@ -125,7 +125,7 @@ const writeTtlOption = (ttlMs: string): string => (ttlMs === 'ttlMs' ? ttlMs : `
  * @param options further ones for `withLock`, as code
  */
 export function wrapInWithLock(
-  { acquire, release, ttlMs, statement, test, work }: Section,
+  { acquire, release, ttlMs, statement, test, work }: InlineLock,
   options: readonly string[],
   writeChecks: (names: Names, lease: string) => DraftEdit[],
 ): TokenPlan | null {

@@ -1,5 +1,5 @@
 /** Turns a plan into edits: each command gets the token that the plan names for it, however that token has got there. */
-import { isAcquire, usesOf, type Site } from '../../../project/description/sites/index.js';
+import { isAcquire, usesAt, type Site } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
@@ -40,7 +40,7 @@ function writeUse(
 ): DraftEdit[] {
   const ref = plan.refs.get(use);
   if (!ref) return [];
-  const token = use.role === 'acquire' ? ref : asStored(ref, usesOf(sites));
+  const token = use.role === 'acquire' ? ref : asStored(ref, usesAt(sites));
   if (!keepsCommand(use) || token.isLease) {
     // A check that compares no owner also serves the callers without a token, so it stays in front of both branches.
     const command = ref.isOptional && !use.guard?.owner ? { ...use, guard: null } : use;

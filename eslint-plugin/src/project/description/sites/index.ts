@@ -29,7 +29,7 @@ export const isAcquire = ({ use }: Site): boolean => use.role === 'acquire';
 export const needsToken = ({ role }: JavaScriptUse): boolean =>
   role === 'release' || role === 'renew' || role === 'compareOwner';
 
-export const usesOf = (sites: readonly Site[]): JavaScriptUse[] => [...new Set(sites.map(({ use }) => use))];
+export const usesAt = (sites: readonly Site[]): JavaScriptUse[] => [...new Set(sites.map(({ use }) => use))];
 
 /** The site and the sites below it, outermost first. */
 export const chainOf = (site: Site): Site[] => [site, ...(site.inner ? chainOf(site.inner) : [])];

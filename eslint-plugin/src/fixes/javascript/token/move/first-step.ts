@@ -2,7 +2,7 @@
  * ESLint edits one file at a time, so it makes a whole move in steps. First the helper gets the code of the whole fix, beside a
  * fallback for the callers that pass no token yet. Then each caller moves, and last the fallback goes. What is left is the whole fix.
  */
-import { chainOf, usesOf } from '../../../../project/description/sites/index.js';
+import { chainOf, usesAt } from '../../../../project/description/sites/index.js';
 import { fileOf } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import { listFilesWithCopies, selectCopies, selectFile, type Draft } from '../../../plan/draft.js';
@@ -35,7 +35,7 @@ export function draftFirstStep(
   // Until a caller moves, it passes its old value in the token's place, and the runtime takes no object.
   const passesOldValue = ({ kind, site }: Step): boolean =>
     kind === 'replace' && !!move.deferred?.some(({ fn }) => fn === site.inner?.helper?.fn);
-  if (move.steps.some(passesOldValue) && !hasTextValue(usesOf(lock.sites))) return null;
+  if (move.steps.some(passesOldValue) && !hasTextValue(usesAt(lock.sites))) return null;
   const plan = writeMove(move, { leavesOldValue: true });
   if (!lock.request) plan.signatures.push(...listSignatureChanges(whole));
   const written = writePlan(plan, lock, keepsRedisErrors);

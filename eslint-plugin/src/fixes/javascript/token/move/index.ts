@@ -7,7 +7,7 @@ import {
   chainOf,
   isAcquire,
   pairedSitesOf,
-  usesOf,
+  usesAt,
   type Site,
 } from '../../../../project/description/sites/index.js';
 import { inputOf } from '../../../../semantic/syntax/inputs.js';
@@ -76,7 +76,7 @@ export function planWith(parameter: Parameter, lock: SelectedLock): Move {
   );
   if (parameter === 'optional') return { ...move, steps, deferred: tightenings };
   const doubts = checkSignatures([...move.widenings, ...tightenings], lock.search);
-  const slot = matchSlot(usesOf(commands));
+  const slot = matchSlot(usesAt(commands));
   return {
     ...move,
     steps,

@@ -1,4 +1,4 @@
-/** Evidence from the value that a key stores. */
+/** Queries on the value that a key stores. */
 import { readsValue } from '../explore/control-dependence.js';
 import { wordsOf } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
@@ -15,7 +15,7 @@ import {
 import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import type { Facts } from './facts.js';
+import type { KeyOnPath } from './key-on-path.js';
 import { tracesWithKey } from './trace-index.js';
 
 /** The random parts of a value that this request has generated. */
@@ -71,7 +71,7 @@ export const storesHeartbeat = ({ key, value }: KeyState): boolean =>
   isHeartbeatWord(wordsOf({ key })) && leavesOf(value).every(isClock);
 
 /** A fresh UUID that is never read can only be meant as an owner token. */
-export const storesUnreadToken = ({ keyState: { value, pattern }, traces }: Facts): boolean =>
+export const storesUnreadToken = ({ keyState: { value, pattern }, traces }: KeyOnPath): boolean =>
   isSpecificPattern(pattern) &&
   leavesOf(value).some((leaf) => leaf.kind === 'fresh' && leaf.source === 'unique') &&
   !isRead(pattern, traces);

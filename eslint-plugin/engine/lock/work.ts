@@ -2,24 +2,29 @@
  * Lists the work of a request: what it does for its own purpose, as opposed to taking, renewing and freeing its lock. Work is
  * identified by what is called, so a callback that is called from two places is the same work.
  */
-import { enclosingHandler } from '../../classify/behaviour.js';
-import { settledAt, stepOf } from '../../classify/trace-queries.js';
-import { callStack, hasSameCalls } from '../../explore/key-context.js';
-import { lastSegment } from '../../explore/path.js';
-import type { Trace } from '../../explore/trace.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { derivesFrom, fingerprint, isParameter, type Value } from '../../interpreter/values.js';
-import { canonicalName } from '../../knowledge/command-aliases.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { mayWrite } from '../../knowledge/writes.js';
-import { queriesOf } from '../../models/databases/queries.js';
-import { calleePath } from '../../models/platform.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { contains, lastName } from '../../syntax.js';
+import {
+  callsBelow,
+  callStack,
+  enclosingHandler,
+  hasSameCalls,
+  locateEvent,
+  type Located,
+} from '../explore/call-stack.js';
+import { lastSegment } from '../explore/path.js';
+import { settledAt, stepOf } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import type { Activation } from '../interpreter/scope.js';
+import { derivesFrom, fingerprint, isParameter, type Value } from '../interpreter/values.js';
+import { canonicalName } from '../knowledge/command-aliases.js';
+import { commandSpec } from '../knowledge/commands.js';
+import { mayWrite } from '../knowledge/writes.js';
+import { queriesOf } from '../models/databases/queries.js';
+import { calleePath } from '../models/platform.js';
+import { symbolicKeyOf } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { contains, lastName } from '../syntax.js';
 import { promiseUseOf } from './promise-use.js';
-import { callsBelow, locateEvent, type Located } from './section.js';
 
 export interface Work extends Located {
   /** A `callback` is a function that the unknown caller has passed. A `write` changes state in the process. */

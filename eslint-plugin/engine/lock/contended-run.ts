@@ -1,17 +1,14 @@
 /** Replays a path while request B holds the lock, and compares it with the baseline. */
+import { callStack } from '../explore/call-stack.js';
+import { initialValue } from '../explore/commands.js';
+import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
+import { countOccurrences } from '../groups.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains, type Node } from '../syntax.js';
-import {
-  callStack,
-  countOccurrences,
-  initialValue,
-  readBeforeAcquire,
-  stepIndexOf,
-  type LockContext,
-} from './key-context.js';
-import type { Trace } from './trace.js';
+import type { KeyOnPath } from './key-on-path.js';
 
 export interface ContendedRun {
   readonly trace: Trace;
@@ -32,7 +29,7 @@ export function runContended({
   baselineTrace,
   keyState,
   replay,
-}: Pick<LockContext, 'baselineTrace' | 'keyState' | 'replay'>): ContendedRun {
+}: Pick<KeyOnPath, 'baselineTrace' | 'keyState' | 'replay'>): ContendedRun {
   const contention = contentionPoint(baselineTrace, keyState);
   const readsFirst = contention !== keyState.acquire.number;
   const trace = replay({

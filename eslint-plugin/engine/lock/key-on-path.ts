@@ -1,23 +1,27 @@
-/** The unit of classification: one key on one explored path. */
-import {
-  hasEffect,
-  isCompareAndSet,
-  isPartOfAcquire,
-  usesOf,
-  type KeyContext,
-  type KeyUse,
-} from '../explore/key-context.js';
-import { execute, type Trace } from '../explore/trace.js';
+/** One key on one explored path, which is what this stage describes and the later ones judge. */
+import { execute } from '../explore/execute.js';
+import type { Plan } from '../explore/plan.js';
+import { isSameRequest } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { tracesWithKey } from './trace-index.js';
+import { hasEffect, isCompareAndSet, isPartOfAcquire, listKeyUses, type KeyUse } from './uses.js';
 
-export type KeyOnPath = Pick<KeyContext, 'baselineTrace' | 'keyState' | 'uses' | 'traces' | 'replay'>;
+export interface KeyOnPath {
+  readonly baselineTrace: Trace;
+  readonly keyState: KeyState;
+  /** The effects on the key after its acquire. */
+  readonly uses: readonly KeyUse[];
+  /** All single-entry traces of the file. */
+  readonly traces: readonly Trace[];
+  readonly replay: (change: Partial<Plan>) => Trace;
+}
 
 export const keyOnPath = (baselineTrace: Trace, keyState: KeyState, traces: readonly Trace[]): KeyOnPath => ({
   traces,
   baselineTrace,
   keyState,
-  uses: usesOf(baselineTrace, keyState),
+  uses: listKeyUses(baselineTrace, keyState),
   replay: (change) => execute(baselineTrace.context, { ...baselineTrace.plan, ...change }),
 });
 
@@ -45,3 +49,7 @@ export const listAcquisitions = ({ traces, keyState: { pattern } }: KeyOnPath): 
 /** The run in which the key expires just before a command, and B acquires it. */
 export const replayExpiry = ({ replay }: KeyOnPath, at: number): Trace =>
   replay({ interleaving: { at, when: 'expiredAndTaken' } });
+
+/** True if the request that has acquired the key also sends this command. */
+export const isOfHolder = (command: Command, { keyState, baselineTrace }: KeyOnPath): boolean =>
+  isSameRequest(command, keyState.acquire, baselineTrace);

@@ -1,14 +1,15 @@
 /** How the request that acquires a key ends: with the key kept, released, or only rolled back. */
-import { isSameRequest, runsAtExit } from '../../classify/behaviour.js';
-import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { containsFreshRandom, inputsOf, listVariableParts } from '../../classify/stored-value.js';
-import { namesKey, stepOf } from '../../classify/trace-queries.js';
-import { comparesToken, marksAsDone, triesToRelease } from '../../explore/key-context.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, somePart, type Value } from '../../interpreter/values.js';
-import { patternOf, sharedPattern } from '../../models/redis/keys.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { contains } from '../../syntax.js';
+import { runsAtExit } from '../explore/call-stack.js';
+import { comparesToken, namesKey } from '../explore/commands.js';
+import { isSameRequest, stepOf } from '../explore/trace-queries.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import { derivesFrom, somePart, type Value } from '../interpreter/values.js';
+import { patternOf, sharedPattern } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { contains } from '../syntax.js';
+import type { KeyOnPath } from './key-on-path.js';
+import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.js';
+import { marksAsDone, triesToRelease } from './uses.js';
 
 /** One path of the acquiring request. */
 export interface Course {

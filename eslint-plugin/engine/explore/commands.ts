@@ -1,0 +1,43 @@
+/** Queries on one executed command. */
+import type { Value } from '../interpreter/values.js';
+import { commandSpec } from '../knowledge/commands.js';
+import { symbolicKeyOf } from '../models/redis/keys.js';
+import { causes, type Command, type EffectKind, type KeyState } from '../models/redis/server.js';
+
+export const comparesToken = ({ name, library }: Command): boolean =>
+  library !== null || name === 'eval' || commandSpec(name)?.condition === 'equal';
+
+/** True if a command compared the token and left the key unchanged. */
+export const wasRefused = (command: Command): boolean =>
+  comparesToken(command) && !causes(command, 'delete', 'extend');
+
+export const scansKeys = ({ name }: Command): boolean => commandSpec(name)?.kind === 'scan';
+
+export const valueArgument = ({ args, name }: Command): Value | undefined =>
+  args[commandSpec(name)?.valueAt ?? 1];
+
+/** The value that the acquire stored. `KeyState.value` may have changed since. */
+export const initialValue = ({ acquire, token }: KeyState): Value =>
+  (acquire.name.startsWith('set') ? valueArgument(acquire) : undefined) ?? token;
+
+/** The kind of effect that created the key. */
+export const creationKind = (keyState: KeyState): EffectKind | undefined =>
+  keyState.acquire.effects.find((effect) => effect.keyState === keyState)?.kind;
+
+export const readsKey = ({ effects }: Command, { symbolicKey }: Pick<KeyState, 'symbolicKey'>): boolean =>
+  effects.some(({ kind, key }) => kind === 'read' && symbolicKeyOf(key) === symbolicKey);
+
+/** True for a delete that has not found its key, or whose comparison has failed. */
+export const failsToDelete = ({ effects }: Command): boolean =>
+  effects.some(({ attempted }) => attempted === 'delete');
+
+/** True if a command names this key, even while another request holds it. */
+export const namesKey = ({ effects }: Command, { symbolicKey }: KeyState): boolean =>
+  effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey);
+
+/** True if a command creates or finds this very acquisition of a key. */
+export const actsOn = ({ effects }: Command, held: KeyState): boolean =>
+  effects.some(({ keyState }) => keyState === held);
+
+export const meetsCompetitor = ({ effects }: Command): boolean =>
+  effects.some(({ holder }) => holder === 'B');

@@ -1,0 +1,55 @@
+/** What request A does to a key that B holds. */
+import { wasRefused } from '../explore/commands.js';
+import { findForceTest, wordsOf } from '../explore/names.js';
+import { stepIndexOf } from '../explore/trace-queries.js';
+import type { Trace } from '../explore/trace.js';
+import { isForceFlag } from '../knowledge/vocabulary.js';
+import { symbolicKeyOf } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { contains } from '../syntax.js';
+import { hasEffect, listUses, type KeyUse } from './uses.js';
+
+/** True behind `if (force)`, unless the program sets that flag itself to release a key which the same request has acquired. */
+export function isForcedOnRequest(command: Command, trace: Trace): boolean {
+  const test = findForceTest(command.site);
+  if (!test) return false;
+  const isInput = trace.run.branches.some(
+    ({ site, condition }) =>
+      site === test || (!!site && contains(test.test, site)) || isForceFlag(wordsOf({ key: condition })),
+  );
+  const keys = command.effects.map(({ key }) => symbolicKeyOf(key));
+  const isHolder = trace.commands.some(
+    (other) =>
+      other.number < command.number &&
+      stepIndexOf(trace, other) === stepIndexOf(trace, command) &&
+      other.effects.some(({ kind, key }) => kind === 'acquire' && keys.includes(symbolicKeyOf(key))),
+  );
+  return isInput || !isHolder;
+}
+
+/** The changes that A made to the key while B held it, from command number `from` on. */
+export const damageToCompetitor = (trace: Trace, from: number, { symbolicKey }: KeyState): KeyUse[] =>
+  trace.commands
+    .filter((command) => command.number >= from && !isForcedOnRequest(command, trace))
+    .flatMap(listUses)
+    .filter((use) => hasEffect(use, 'delete', 'extend', 'write'))
+    .filter(({ effect }) => effect.holder === 'B' && effect.keyState?.symbolicKey === symbolicKey);
+
+/**
+ * Finds an earlier release that reported the lock as lost.
+ * @param uses the uses of the key in the baseline
+ */
+export const earlierRefusedRelease = (
+  trace: Trace,
+  from: number,
+  { command }: KeyUse,
+  uses: readonly KeyUse[],
+): Command | null =>
+  trace.commands.find(
+    (other) =>
+      other.number >= from &&
+      other.number < command.number &&
+      uses.some((use) => use.command.site === other.site && hasEffect(use, 'delete')) &&
+      wasRefused(other) &&
+      other.effects.some(({ holder }) => holder === 'B'),
+  ) ?? null;
