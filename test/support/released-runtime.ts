@@ -12,7 +12,7 @@ export type Runtime = Pick<typeof lockproof, 'createLocks'>;
 /**
  * The commits, by the version of their waiting queue. `plainSet` has version 3 too, and acquires a free lock without a script.
  * `receipts` names a release's receipt after its lock. `hiddenReceipts` keeps that of a release by token away from the lock's prefix.
- * `sameFormats` and `latest` store what `hiddenReceipts` does.
+ * The later ones store what `hiddenReceipts` does.
  */
 export const RELEASES = {
   v1: 'a620183',
@@ -22,7 +22,8 @@ export const RELEASES = {
   receipts: '52caca5',
   hiddenReceipts: '69215ec',
   sameFormats: 'c8ce601',
-  latest: 'ceb51ba',
+  previous: 'ceb51ba',
+  latest: '5507643',
 };
 
 function readHistory(command: string, commit: string, ...args: string[]): Buffer {

@@ -15,6 +15,7 @@ const runtimes = {
   receipts: loadReleasedRuntime(RELEASES.receipts),
   hiddenReceipts: loadReleasedRuntime(RELEASES.hiddenReceipts),
   sameFormats: loadReleasedRuntime(RELEASES.sameFormats),
+  previous: loadReleasedRuntime(RELEASES.previous),
   latest: loadReleasedRuntime(RELEASES.latest),
   current,
 };
@@ -62,7 +63,8 @@ test.each<[string, Version[]]>([
   ['job:{5}', ['receipts', 'receipts', 'current', 'current']],
   ['job:{6}', ['hiddenReceipts', 'hiddenReceipts', 'current', 'current']],
   ['job:{7}', ['sameFormats', 'sameFormats', 'current', 'current']],
-  ['job:{8}', ['latest', 'latest', 'current', 'current']],
+  ['job:{8}', ['previous', 'previous', 'current', 'current']],
+  ['job:{9}', ['latest', 'latest', 'current', 'current']],
   ['report', ['v2', 'current', 'current', 'current']],
 ])('%s is shared by %j', async (key, versions) => {
   const { errors, smallestShare } = await compete(key, versions);
@@ -80,6 +82,8 @@ test.each<[Version, Version]>([
   ['current', 'hiddenReceipts'],
   ['sameFormats', 'current'],
   ['current', 'sameFormats'],
+  ['previous', 'current'],
+  ['current', 'previous'],
   ['latest', 'current'],
   ['current', 'latest'],
 ])('without a fence, a lease of %s excludes %s, which can resume it', async (first, second) => {
@@ -131,6 +135,8 @@ test.each<[Version, Version]>([
   ['current', 'hiddenReceipts'],
   ['sameFormats', 'current'],
   ['current', 'sameFormats'],
+  ['previous', 'current'],
+  ['current', 'previous'],
   ['latest', 'current'],
   ['current', 'latest'],
 ])('the receipt of %s outlasts a turn of %s before the release is resent', async (first, second) => {
