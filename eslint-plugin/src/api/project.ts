@@ -11,7 +11,7 @@ import type { LockRace } from '../locks/race-diagram.js';
 import { describeChange } from '../project/cache/dependents.js';
 import { joinLock, omitHelpers } from '../project/verdict/join.js';
 import type { FileSummary, Finding, Lock } from '../project/records/index.js';
-import { resolveRule } from '../rules/presets.js';
+import { resolveRule } from '../rules/levels.js';
 import { groupBy } from '../support/groups.js';
 import type { Text } from '../support/text.js';
 import { canonicalPath } from '../workspace/canonical-path.js';

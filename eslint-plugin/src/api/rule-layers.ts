@@ -1,7 +1,8 @@
 /** The order in which a preset, `lockproof.config.json` and a host's configuration set the rules. */
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { PRESETS, type Preset } from '../workspace/settings.js';
-import { presetRules, resolveRule, UNSELECTED } from '../rules/presets.js';
+import { resolveRule, UNSELECTED } from '../rules/levels.js';
+import { presetRules } from '../rules/presets.js';
 import type { Finding } from '../project/records/index.js';
 import { formerRulesOf, movedFrom } from '../rules/former-rules.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';

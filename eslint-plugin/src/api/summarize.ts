@@ -24,7 +24,7 @@ import { raceOf } from '../locks/race.js';
 import { luaLanguage } from '../frontends/lua/language.js';
 import { soleKeyPatternOf } from '../rules/messages.js';
 import type { Model, OpenFile } from '../project/interfaces.js';
-import { resolveRule } from '../rules/presets.js';
+import { resolveRule } from '../rules/levels.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
 import { placeOf } from '../semantic/syntax/place.js';
@@ -293,7 +293,8 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Stor
   const other = report.counterpart ?? report.finding?.details?.counterpart;
   const counterpart = other && locate(other);
   const written = quoteFinding(file, { ...report, lock });
-  const named = { ...finding, ...nameLock(file, report), ...(cause && { cause }), written };
+  const moved = report.callers && { formerFiles: [...new Set(report.callers.map(({ path }) => path))] };
+  const named = { ...finding, ...nameLock(file, report), ...(cause && { cause }), ...moved, written };
   if (!lock) return { ...named, race: report.race ?? null };
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
   const origin = report.finding?.origin ?? (file.language ? null : findSwallowingHandler(report));

@@ -19,7 +19,7 @@ import {
   type RuleOptions,
 } from '../rules/define-rule.js';
 import { readDirectives } from '../rules/directives.js';
-import { resolveRule } from '../rules/presets.js';
+import { resolveRule } from '../rules/levels.js';
 import { findFile } from '../semantic/sources.js';
 import { distinct } from '../support/groups.js';
 import type { Text, Texts } from '../support/text.js';

@@ -4,7 +4,7 @@ import type { Message, RuleDefinition } from '../rules/define-rule.js';
 import { readDirectives, type Comment } from '../rules/directives.js';
 import { formerRulesOf, movedFrom } from '../rules/former-rules.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
-import { resolveRule } from '../rules/presets.js';
+import { resolveRule } from '../rules/levels.js';
 import { fill, inLanguage } from '../support/text.js';
 import { openLintedFile, runningRulesOf } from './linted-file.js';
 import { once } from '../support/once.js';

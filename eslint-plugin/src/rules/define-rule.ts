@@ -6,6 +6,7 @@ import { locate, sourceOf } from '../semantic/sources.js';
 import { once } from '../support/once.js';
 import { readDirectives } from './directives.js';
 import { describeKey, describeUnnamedKey } from './messages.js';
+import { modelOf } from '../project/cache/source-file.js';
 import type { Model, OpenFile } from '../project/interfaces.js';
 import type { FileSummary, Location, Lock } from '../project/records/index.js';
 import { repeatsHelper } from '../project/verdict/one-cause.js';
@@ -14,9 +15,10 @@ import type { Text, TextData, Texts } from '../support/text.js';
 import type { Node, Range, SourceCode, Span } from '../support/types.js';
 import type { Preset } from '../workspace/settings.js';
 import { directivesIn } from '../frontends/parse/observed.js';
+import { resolveRule, type RuleOptions } from './levels.js';
 import { listProblems, type DefectProblem } from './problems.js';
 
-export type RuleOptions = Readonly<Record<string, number | boolean>>;
+export type { RuleOptions };
 
 export interface RuleDefinition<MessageId extends string = string> {
   name: string;
@@ -76,7 +78,7 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
   finding?: Finding;
   /** The command of another file that this report follows from. What silences that one silences this one too. */
   cause?: Node | undefined;
-  /** The calls at which earlier releases reported this fault of a helper. Comments on all of them disable it. */
+  /** The calls at which earlier releases reported this fault of a helper. It is reported only while its rule applies to one of them. */
   callers?: readonly Span[];
   /** A cause in a `.lua` file, which has no nodes. */
   luaCause?: Location | null;
@@ -134,18 +136,28 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     report: (problem) =>
       reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule, file.locks()) }),
   });
-  const isDisabledAt = ({ path, range }: Span): boolean => {
-    const home = path === file.path ? file : file.open(path);
-    return !!home && directivesOf(home.sourceCode).isDisabled(rule.name, [...range]);
-  };
   // A repeated report stays where a comment disables it, or ESLint would call that comment unused.
   const isRepeated = ({ finding, range }: Report): boolean =>
-    !!finding && repeatsHelper(file, finding) && !isDisabledAt({ path: file.path, range });
-  return reports.filter(
-    (report) =>
-      !isCauseDisabled(rule.name, report, file) &&
-      !isRepeated(report) &&
-      !report.callers?.every(isDisabledAt),
+    !!finding && repeatsHelper(file, finding) && !directivesOf(file.sourceCode).isDisabled(rule.name, range);
+  return reports
+    .filter((report) => !isCauseDisabled(rule.name, report, file) && !isRepeated(report))
+    .flatMap((report) => {
+      if (!report.callers) return report;
+      const callers = report.callers.filter((call) => !isSilencedAt(rule.name, call, file));
+      return callers.length > 0 ? { ...report, callers } : [];
+    });
+}
+
+/** True if a comment or `lockproof.config.json` keeps a rule from reporting at a place. */
+export function isSilencedAt(name: string, { path, range }: Span, from: OpenFile): boolean {
+  const file = path === from.path ? from : from.open(path);
+  if (!file) return false;
+  const config = modelOf(from).workspace.configOf(path);
+  const directives = directivesOf(file.sourceCode);
+  return (
+    config.excludes(path) ||
+    directives.isDisabled(name, [...range]) ||
+    [config, directives].some(({ rules }) => resolveRule({ name }, [rules]).severity === 'off')
   );
 }
 

@@ -3,7 +3,7 @@ import { listLockReferences } from '../../project/helpers/lock-references.js';
 import type { HelperCall, HelperReference } from '../../project/records/index.js';
 import { RULE_PREFIX } from '../../rules/prefix.js';
 import { RULE_DEFINITIONS } from '../../rules/index.js';
-import { resolveRule } from '../../rules/presets.js';
+import { resolveRule } from '../../rules/levels.js';
 import type { Session } from '../session.js';
 import type { BareFinding } from './candidates.js';
 import { listFormerPlaces, listUsedHelpers } from './configured.js';
@@ -42,7 +42,7 @@ export class BaselineQueries {
   }
 
   /** False if the entry's rule is off, so that a run without its finding shows no repair. */
-  isChecked({ file, rule }: Entry): boolean {
+  isChecked({ file, rule }: Pick<Entry, 'file' | 'rule'>): boolean {
     const definition = RULE_DEFINITIONS.find(({ name }) => RULE_PREFIX + name === rule);
     return (
       !!definition &&

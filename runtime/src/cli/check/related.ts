@@ -24,13 +24,9 @@ export async function findDependents(
   return dependents.filter((path) => !selected.has(path) && !isLeftOut(path)).map(toSourceFile);
 }
 
-/** True for a finding in a file that the user has left out, or one that follows from a helper in such a file. */
-export const isHidden = ({ path, cause }: Finding, { isLeftOut }: Selection): boolean =>
-  isLeftOut(path) || (!!cause && isLeftOut(cause.path));
-
 /** A hidden finding counts as one that a comment disables. */
-export function suppressLeftOut(lock: Lock, selection: Selection): Lock {
-  const hidden = lock.findings.filter((finding) => isHidden(finding, selection));
+export function suppressHidden(lock: Lock, isHidden: (finding: Finding) => boolean): Lock {
+  const hidden = lock.findings.filter(isHidden);
   if (hidden.length === 0) return lock;
   const findings = lock.findings.filter((finding) => !hidden.includes(finding));
   return {

@@ -71,6 +71,8 @@ export interface BaselineSummary {
 export interface CheckResult {
   /** Without the findings that the baseline holds. */
   readonly findings: readonly ReportedFinding[];
+  /** The findings of the selected files that the run leaves out. They have not been repaired. */
+  readonly hidden: readonly ReportedFinding[];
   readonly locks: readonly Lock[];
   /** Each file's share of its locks, including the helpers that `locks` leaves out. */
   readonly fragments: readonly LockFragment[];

@@ -12,10 +12,11 @@ import type { SourceFile } from './discover.js';
 import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
 import { writeReplacements } from './fix-plan.js';
 import { fixInMemory } from './fixer.js';
+import { createHiddenTest } from './hidden.js';
 import type { CheckOptions } from './options.js';
 import { analyzeFiles } from './pool.js';
 import { Progress, type Session } from './progress.js';
-import { findDependents, findOutsideFindings, isHidden, suppressLeftOut } from './related.js';
+import { findDependents, findOutsideFindings, suppressHidden } from './related.js';
 import { findingId, listCalls, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 import { planShownFixes } from './shown-fixes.js';
@@ -165,10 +166,15 @@ async function analyzeSelection(
   context: RunContext,
 ): Promise<Omit<CheckResult, 'plan'>> {
   const reports = await analyzeFiles(selection.files, context);
-  const locks = (await context.analyzer.project.locks(reports, context.progress.request)).map((lock) =>
-    suppressLeftOut(lock, selection),
+  const joined = await context.analyzer.project.locks(reports, context.progress.request);
+  const found = reports.flatMap(({ findings }) => findings);
+  const isHidden = await createHiddenTest(
+    [...found, ...joined.flatMap(({ findings }) => findings)],
+    selection,
+    context,
   );
-  const own = reports.flatMap(({ findings }) => findings).filter((finding) => !isHidden(finding, selection));
+  const locks = joined.map((lock) => suppressHidden(lock, isHidden));
+  const own = found.filter((finding) => !isHidden(finding));
   const outside = await findOutsideFindings(locks, reports, context);
   const selected = new Set(reports.map(({ path }) => path));
   return {
@@ -176,6 +182,7 @@ async function analyzeSelection(
     referencesTo: (finding) => context.analyzer.project.baselines.listReferences(finding, selected),
     fragments: reports.flatMap((report) => report.locks),
     findings: assignLocks([...own, ...outside], locks).sort(byPath),
+    hidden: found.filter(isHidden),
     gaps: reports.flatMap(({ gaps }) => gaps),
     analysed: reports.filter(({ outcome }) => outcome.status === 'analysed').map(({ path }) => path),
     outcomes: [
