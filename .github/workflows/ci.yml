@@ -27,7 +27,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run
 
-  # The README's commands, as a user without root, on the oldest and the newest supported Node.
+  # The README's commands, as a user without root, on the oldest and the newest supported Node and npm.
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 40
@@ -42,5 +42,8 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
+      - if: matrix.node == '26'
+        run: npm install --global npm@latest
       - run: npm ci && npm run setup && npm test
       - run: npm run demo
+      - run: mkdir ../project && echo '{}' >../project/package.json && npm run init -- ../project --yes

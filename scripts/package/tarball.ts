@@ -13,7 +13,9 @@ interface Packed {
 }
 
 async function npmPack(folder: string, ...args: string[]): Promise<Packed> {
-  const [packed] = JSON.parse(await npm(folder, 'pack', '--json', '--silent', ...args)) as [Packed];
+  // npm 11 prints a list, and npm 12 an object by package name.
+  const answer = JSON.parse(await npm(folder, 'pack', '--json', '--silent', ...args)) as object;
+  const [packed] = Object.values(answer) as [Packed];
   return packed;
 }
 

@@ -47,6 +47,10 @@ function build({ codeServer, integrity, node, natives }, work, home) {
   // npm and the compiler run under the server's Node, so that what they check and build is right for it.
   const env = { ...npmEnv(), PATH: `${join(nodeFolder, 'bin')}${delimiter}${process.env.PATH}` };
   const npm = (args, cwd) => run('npm', args, { cwd, env });
+  // npm 12 does not read a shrinkwrap.
+  for (const folder of [server, join(server, 'extensions')])
+    if (existsSync(join(folder, 'npm-shrinkwrap.json')))
+      renameSync(join(folder, 'npm-shrinkwrap.json'), join(folder, 'package-lock.json'));
   // The shrinkwrap was made without peer dependencies.
   npm(['ci', '--ignore-scripts', '--omit=dev', '--legacy-peer-deps'], server);
   npm(['ci', '--ignore-scripts', '--omit=dev'], join(server, 'extensions'));
