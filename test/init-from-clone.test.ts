@@ -4,9 +4,11 @@ import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { localize } from 'eslint-plugin-lockproof/text';
 import { afterEach, expect, test, vi } from 'vitest';
+import { chooseManager } from '../runtime/src/cli/install/choose-manager.js';
+import { CHOSEN_MANAGER, managerOf } from '../runtime/src/cli/project.js';
 import { version } from '../runtime/src/cli/installation.js';
 import { installTarballs } from '../scripts/init/install.js';
-import { readTarget } from '../scripts/init/manifests.js';
+import { findOldEslint, planManifests, readTarget } from '../scripts/init/manifests.js';
 import { catalog } from '../scripts/init/texts.js';
 import { INIT, root } from './full/support.js';
 import { project } from './runtime/cli/project.js';
@@ -103,7 +105,7 @@ test.each([
   const folder = project([], files);
   const before = readAll(folder);
   await expect(install(folder, { script: `${INSTALL}; echo ERROR no space; exit 1` })).rejects.toThrow(
-    /taken back.*no space/,
+    /^pnpm install: ERROR no space\n.*taken back/,
   );
   expect(readAll(folder)).toEqual(before);
 });
@@ -113,6 +115,11 @@ test.each([
     'without a terminal to ask in',
     '{}',
     /npm install[^]*file:vendor\/lockproof-[^]*npm run init -- .* --yes/,
+  ],
+  [
+    'for an old ESLint',
+    '{"devDependencies":{"eslint":"8.56.0"}}',
+    /^lockproof: Lockproof needs ESLint 8\.57/,
   ],
   ['for an invalid manifest', '{,}', /not valid JSON/],
   [
@@ -128,4 +135,62 @@ test.each([
   });
   expect(stdout + stderr).toMatch(message);
   expect([status, readAll(folder)]).toEqual([2, { 'package.json': manifest }]);
+});
+
+test('a failed install restores a manifest that was formatted anew, and the lock files of all managers', async () => {
+  const folder = project([], { ...WORKSPACE, 'npm-shrinkwrap.json': '{}', 'yarn.lock': '' });
+  const before = readAll(folder);
+  const script = 'echo >>package.json; echo lockproof | tee npm-shrinkwrap.json yarn.lock; exit 1';
+  await expect(install(folder, { script })).rejects.toThrow('taken back');
+  expect(readAll(folder)).toEqual(before);
+});
+
+function planRoot(manifest: object, files = {}): unknown {
+  const folder = project([], { ...files, 'package.json': JSON.stringify({ name: 'shop', ...manifest }) });
+  const [change] = planManifests(readTarget(folder), { lockproof: 'a.tgz', [PLUGIN]: 'b.tgz' });
+  return JSON.parse(change?.after ?? '');
+}
+
+test.each([
+  [{ files: ['lib'] }, 'devDependencies'],
+  [{ exports: './a.js', scripts: { start: 'node demo' } }, 'devDependencies'],
+  [{ scripts: { prepublishOnly: 'tsc' } }, 'devDependencies'],
+  [{ main: 'a.js' }, 'devDependencies'],
+  [{ main: 'a.js', scripts: { start: 'node .' } }, 'dependencies'],
+  [{ files: ['lib'], private: true }, 'dependencies'],
+])('the package %j gets the runtime in %s', (manifest, section) => {
+  expect(planRoot(manifest)).toHaveProperty([section, 'lockproof']);
+});
+
+test.each([
+  [{ devDependencies: { '@biomejs/biome': '2' } }, {}],
+  [{ scripts: { lint: 'npx oxlint' } }, {}],
+  [{ dependencies: { next: '15' } }, {}],
+  [{}, { 'api/biome.jsonc': '{}' }],
+  [{}, { 'api/eslint.config.js': '' }],
+])('the package %j with %j gets no ESLint', (manifest, files) => {
+  expect(planRoot({})).toHaveProperty('devDependencies.eslint');
+  expect(planRoot(manifest, files)).not.toHaveProperty('devDependencies.eslint');
+});
+
+test.each([
+  ['^8.0.0', '8.42.0', '8.42.0'],
+  ['^8.0.0', '8.57.1', null],
+  ['catalog:', '7.32.0', '7.32.0'],
+])('ESLint %s, installed as %s, is too old: %s', (eslint, installed, old) => {
+  const folder = project([], {
+    'package.json': JSON.stringify({ devDependencies: { eslint } }),
+    'node_modules/eslint/package.json': JSON.stringify({ version: installed }),
+  });
+  expect(findOldEslint(readTarget(folder))).toBe(old);
+});
+
+test('with two lock files, only the user chooses the package manager', async () => {
+  vi.stubEnv(CHOSEN_MANAGER, '');
+  const folder = project([], { 'yarn.lock': '', 'package-lock.json': '' });
+  const choose = (answer: (question: string) => boolean | null) =>
+    chooseManager(folder, { ask: (question) => Promise.resolve(answer(question)) }, localize(catalog, 'en'));
+  await expect(choose(() => null)).rejects.toThrow('yarn.lock, package-lock.json');
+  await choose((question) => question.endsWith('with npm?'));
+  expect(managerOf(folder)).toBe('npm');
 });

@@ -1,22 +1,33 @@
 /** Installs the packed tarballs into a project, or leaves it as it was. */
-import { existsSync, rmSync, statSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Problem } from '../../runtime/src/cli/command.js';
 import { messageOf } from '../../runtime/src/cli/errors.js';
 import { Changes } from '../../runtime/src/cli/install/changes.js';
 import { runCommand } from '../../runtime/src/cli/install/command.js';
 import { runInstall, type InstallOptions } from '../../runtime/src/cli/install/run-install.js';
-import { placeTarball } from '../../runtime/src/cli/install/tarball.js';
+import { listTarballFolders, placeTarball } from '../../runtime/src/cli/install/tarball.js';
 import { version } from '../../runtime/src/cli/installation.js';
-import { listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.js';
+import { isPublished, listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.js';
 import { findRepository } from '../../runtime/src/cli/paths.js';
 import { PLUGIN } from '../../runtime/src/cli/plugin.js';
-import { installingAll, listLockFiles } from '../../runtime/src/cli/project.js';
+import { installingAll, listManagerFiles } from '../../runtime/src/cli/project.js';
 import { listManifestsBelow, planManifests, type Tarballs, type Target } from './manifests.js';
 import type { Texts } from './texts.js';
 
 interface Options extends Pick<InstallOptions, 'signal' | 'onLine'> {
   readonly texts: Texts;
+}
+
+/** The folders for the tarballs, best first: the one that has them already, then those that Git does not ignore. */
+export function rankFolders({ root, workspace }: Target): string[] {
+  const used = workspace.flatMap(listTarballs).map(dirname);
+  const all = listTarballFolders(root);
+  const seen = all.filter(
+    (name) => spawnSync('git', ['check-ignore', `${name}/`], { cwd: root }).status !== 0,
+  );
+  return [...new Set([...seen.filter((name) => used.includes(join(root, name))), ...seen, ...all])];
 }
 
 /** @returns the folder of the tarballs */
@@ -26,11 +37,18 @@ export async function installTarballs(target: Target, packed: Tarballs, options:
   const former = workspace.flatMap(listTarballs);
   const restorePackages = rememberPackages(target, options);
   const changes = new Changes();
-  const place = async (source: string): Promise<string> => (await placeTarball(source, root, changes)).path;
+  const folders = rankFolders(target);
+  const newFolders = folders.map((name) => join(root, name)).filter((path) => !existsSync(path));
+  const place = async (source: string): Promise<string> =>
+    (await placeTarball(source, root, changes, folders)).path;
   let placed: Tarballs;
   try {
     placed = { [RUNTIME]: await place(packed[RUNTIME]), [PLUGIN]: await place(packed[PLUGIN]) };
-    for (const { path, after } of planManifests(target, placed)) changes.write(path, after);
+    // Without `files`, npm would publish the tarballs too. In a folder of the user's, this file would override their `.gitignore`.
+    if (isPublished(join(root, 'package.json')) && newFolders.includes(dirname(placed[RUNTIME])))
+      changes.appendLine(join(placed[RUNTIME], '../.npmignore'), '*lockproof*.tgz');
+    for (const { path, after } of planManifests(target, placed))
+      changes.writeManifest(path, after, [RUNTIME, PLUGIN, 'eslint']);
     await runInstall(manifest, version, { ...options, changes, cwd: root });
   } catch (error) {
     const stuck = changes.undo();
@@ -52,7 +70,7 @@ export async function installTarballs(target: Target, packed: Tarballs, options:
 function rememberPackages({ manifest, root, workspace }: Target, options: Options): () => Promise<void> {
   const modules = workspace.map((path) => join(dirname(path), 'node_modules'));
   const ofYarn = ['.pnp.cjs', '.pnp.loader.mjs', '.yarn'].map((name) => join(root, name));
-  const absent = [...modules, ...ofYarn, ...listLockFiles(manifest)].filter((path) => !existsSync(path));
+  const absent = [...modules, ...ofYarn, ...listManagerFiles(manifest)].filter((path) => !existsSync(path));
   const removeCreated = (): void => {
     for (const path of absent) rmSync(path, { recursive: true, force: true });
   };
@@ -66,10 +84,15 @@ function rememberPackages({ manifest, root, workspace }: Target, options: Option
   return async () => {
     removeCreated();
     if (readTimes() === before) return;
+    // This install too may rewrite a manifest, or a lock file that was out of date.
+    const restored = [...workspace, ...listManagerFiles(manifest)]
+      .filter(existsSync)
+      .map((path) => ({ path, content: readFileSync(path) }));
     const command = installingAll(root);
     options.onLine(command);
     if (!(await runCommand(command, { ...options, cwd: root })))
       options.onLine(options.texts.reinstall(command));
+    for (const { path, content } of restored) writeFileSync(path, content);
     removeCreated();
   };
 }

@@ -1,16 +1,23 @@
 /** Plans the edits of `package.json` that make a project depend on Lockproof's tarballs. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { tryOrNull } from '../../runtime/src/cli/errors.js';
-import { findEslintConfig } from '../../runtime/src/cli/eslint.js';
+import { readEslintVersion } from '../../runtime/src/cli/eslint.js';
 import type { TextChange } from '../../runtime/src/cli/init/edits.js';
-import { addRuntime, manifestFor, readSpec, RUNTIME, setDependency } from '../../runtime/src/cli/manifest.js';
+import { hasLintSetup, listEslintConfigs, listFolders } from '../../runtime/src/cli/init/linters.js';
+import {
+  addRuntime,
+  isPublished,
+  manifestFor,
+  readSpec,
+  RUNTIME,
+  setDependency,
+} from '../../runtime/src/cli/manifest.js';
 import { ancestorsOf, relativePath } from '../../runtime/src/cli/paths.js';
 import { PLUGIN } from '../../runtime/src/cli/plugin.js';
-import { findInstallRoot, findPackage } from '../../runtime/src/cli/project.js';
+import { findInstallRoot } from '../../runtime/src/cli/project.js';
 
-/** For a project that has no ESLint yet. */
-const ESLINT_RANGE = '^10.0.0';
+/** For a project without a linter. It runs on each Node that Lockproof supports, whereas a dependency of ESLint 10 needs 22.18. */
+const ESLINT_RANGE = '^9.0.0';
 
 export interface Target {
   /** The `package.json` of the folder that the user has named. */
@@ -25,13 +32,10 @@ export interface Target {
 
 export type Tarballs = Readonly<Record<typeof RUNTIME | typeof PLUGIN, string>>;
 
-export function listManifestsBelow(folder: string): string[] {
-  return (tryOrNull(() => readdirSync(folder, { withFileTypes: true })) ?? []).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) return /^(?:\.|node_modules$)/.test(entry.name) ? [] : listManifestsBelow(path);
-    return entry.name === 'package.json' ? path : [];
-  });
-}
+export const listManifestsBelow = (folder: string): string[] =>
+  listFolders(folder)
+    .map((each) => join(each, 'package.json'))
+    .filter(existsSync);
 
 const declares = (folders: readonly string[], name: string): boolean =>
   folders.some((folder) => readSpec(join(folder, 'package.json'), name));
@@ -48,25 +52,32 @@ export function readTarget(folder: string): Target {
   };
 }
 
+/** The version of the project's ESLint, if that is older than 8.57. Before an install, only a range that ends below it tells. */
+export function findOldEslint({ manifest, root }: Target): string | null {
+  const folders = ancestorsOf(dirname(manifest), root);
+  const range = folders.map((each) => readSpec(join(each, 'package.json'), 'eslint')).find(Boolean);
+  if (range === undefined && listEslintConfigs(folders).length === 0) return null;
+  const version = readEslintVersion(dirname(manifest)) ?? range ?? '';
+  const [, operator, major, minor] = /^([~^=]?)(\d+)(?:\.(\d+))?[\w.-]*$/.exec(version) ?? [];
+  return Number(major) < 8 || (major === '8' && operator !== '^' && Number(minor) < 57) ? version : null;
+}
+
 export function planManifests(
   { manifest, root, workspace, isUpgrade }: Target,
   tarballs: Tarballs,
 ): TextChange[] {
   const folders = ancestorsOf(dirname(manifest), root);
-  const config = folders
-    .map((each) => findEslintConfig(each, 'flat') ?? findEslintConfig(each, 'eslintrc'))
-    .find(Boolean);
+  const [config] = listEslintConfigs(folders);
   // With pnpm and Yarn, a configuration can import only what its own package declares.
-  const configManifest = config && manifestFor(config);
-  // A package such as react-scripts brings its own ESLint.
-  const hasEslint =
-    declares(folders, 'eslint') || (!!config && findPackage('eslint', dirname(manifest)) !== null);
+  const configManifest = config && manifestFor(config.path);
+  const addsEslint = !isUpgrade && !declares(folders, 'eslint') && !hasLintSetup(dirname(manifest));
   const eslint = workspace.map((path) => readSpec(path, 'eslint')).find(Boolean) ?? ESLINT_RANGE;
 
   return workspace.flatMap((path) => {
     const specOf = (name: keyof Tarballs): string => `file:${relativePath(tarballs[name], dirname(path))}`;
     const before = readFileSync(path, 'utf8');
-    let after = path === manifest ? (addRuntime(before, specOf(RUNTIME)) ?? before) : before;
+    let after =
+      path === manifest && !isPublished(path) ? (addRuntime(before, specOf(RUNTIME)) ?? before) : before;
     for (const name of [RUNTIME, PLUGIN] as const) {
       // Fixes add the runtime to other packages too, and all have to get the same version.
       const isNeeded =
@@ -75,8 +86,7 @@ export function planManifests(
         readSpec(path, name)?.endsWith('.tgz');
       if (isNeeded) after = setDependency(after, name, specOf(name), 'devDependencies');
     }
-    if (path === manifest && !hasEslint && !isUpgrade)
-      after = setDependency(after, 'eslint', eslint, 'devDependencies');
+    if (path === manifest && addsEslint) after = setDependency(after, 'eslint', eslint, 'devDependencies');
     return after === before ? [] : { path, before, after };
   });
 }

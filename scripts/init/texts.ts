@@ -24,14 +24,24 @@ export const catalog = {
   }),
   plan: message({
     en: (root: string, folder: string, install: string, init: string) =>
-      `The plan for ${root}:\n  1. Put Lockproof's two tarballs into ${folder}/, in place of older ones. If Git ignores that folder, take another.\n  2. Make the changes below, and run ${install}.\n  3. Set up ESLint with ${init}, which shows its own changes.\n`,
+      `The plan for ${root}:\n  1. Put Lockproof's two tarballs into ${folder}/, in place of older ones.\n  2. Make the changes below, and run ${install}.\n  3. Set Lockproof up with ${init}, which shows its own changes.\n`,
     zh: (root, folder, install, init) =>
-      `对 ${root} 的计划：\n  1. 把 Lockproof 的两个压缩包放入 ${folder}/，替换旧的压缩包。如果 Git 忽略该目录，则换用其他目录。\n  2. 完成下面的修改，并运行 ${install}。\n  3. 用 ${init} 配置 ESLint，它会显示自己的修改。\n`,
+      `对 ${root} 的计划：\n  1. 把 Lockproof 的两个压缩包放入 ${folder}/，替换旧的压缩包。\n  2. 完成下面的修改，并运行 ${install}。\n  3. 用 ${init} 配置 Lockproof，它会显示自己的修改。\n`,
   }),
+  oldEslint: message({
+    en: (version: string) =>
+      `Lockproof needs ESLint 8.57 or later, and this project has ${version}. Upgrade ESLint first. Nothing was written.`,
+    zh: (version) =>
+      `Lockproof 需要 ESLint 8.57 或更高版本，而此项目的版本是 ${version}。请先升级 ESLint。没有写入任何内容。`,
+  }),
+  pnpmDeploy: {
+    en: 'If you use pnpm deploy: in pnpm 10 it cannot find these tarballs, unless you pass --legacy or set forceLegacyDeploy: true in pnpm-workspace.yaml.',
+    zh: '如果你使用 pnpm deploy：在 pnpm 10 中它找不到这些压缩包，除非传入 --legacy，或在 pnpm-workspace.yaml 中设置 forceLegacyDeploy: true。',
+  },
   question: { en: 'Go on?', zh: '继续吗？' },
   failed: message({
-    en: (cause: string) => `The install failed, so its changes were taken back. ${cause}`,
-    zh: (cause) => `安装失败，已撤销它的修改。${cause}`,
+    en: (cause: string) => `${cause}\nThe install failed, so its changes were taken back.`,
+    zh: (cause) => `${cause}\n安装失败，已撤销它的修改。`,
   }),
   reinstall: message({
     en: (command: string) => `The installed packages may have changed. To restore them, run: ${command}`,

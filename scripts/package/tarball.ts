@@ -1,5 +1,6 @@
 /** Packs a built workspace as a tarball that stands alone: with the licence, and without links into the repository. */
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cpSync } from 'node:fs';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeDeadLinks } from './links.js';
@@ -25,8 +26,8 @@ export async function packTarball(workspace: string, destination: string): Promi
   const files = (await npmPack(source, '--dry-run')).files.map(({ path }) => path);
   const staged = await mkdtemp(join(tmpdir(), 'lockproof-pack-'));
   try {
-    for (const file of files) await cp(join(source, file), join(staged, file));
-    await cp(join(root, 'LICENSE'), join(staged, 'LICENSE'));
+    for (const file of files) cpSync(join(source, file), join(staged, file));
+    cpSync(join(root, 'LICENSE'), join(staged, 'LICENSE'));
     for (const page of files.filter((file) => file.endsWith('.md'))) {
       const text = await readFile(join(staged, page), 'utf8');
       await writeFile(join(staged, page), removeDeadLinks(page, text, files));

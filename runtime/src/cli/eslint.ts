@@ -22,13 +22,15 @@ export function findEslintConfig(folder: string, kind: ConfigKind): string | und
   return readOrEmpty(manifest).includes('"eslintConfig"') ? manifest : undefined;
 }
 
-/** ESLint 10 no longer reads `.eslintrc` files. */
-export function readsEslintrc(folder: string): boolean {
+/** Null if ESLint is not installed. */
+export function readEslintVersion(folder: string): string | null {
   const manifest = findPackage('eslint/package.json', folder);
-  if (manifest === null) return true;
-  const { version } = JSON.parse(readFileSync(new URL(manifest), 'utf8')) as { version: string };
-  return Number.parseInt(version) < 10;
+  return manifest && (JSON.parse(readFileSync(new URL(manifest), 'utf8')) as { version: string }).version;
 }
+
+/** ESLint 10 no longer reads `.eslintrc` files. */
+export const readsEslintrc = (folder: string): boolean =>
+  Number.parseInt(readEslintVersion(folder) ?? '0') < 10;
 
 /** @returns null unless ESLint 8.57 or later is installed */
 export async function createEslint(

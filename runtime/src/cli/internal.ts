@@ -17,7 +17,7 @@ export { runInstall, type InstallOptions } from './install/run-install.js';
 export { placeTarball, type Tarball } from './install/tarball.js';
 export { INSTALL_TEXTS } from './install/texts.js';
 export { hunksBetween } from './lines.js';
-export { addRuntime, findRuntimeSpec, listManifests, manifestFor } from './manifest.js';
+export { addRuntime, findDeclaredRuntime, findRuntimeSpec, listManifests, manifestFor } from './manifest.js';
 export { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
 export { findInstallRoot, installingAll, listLockFiles } from './project.js';
 export { findLanguage, TEXTS as CLI_TEXTS } from './texts/index.js';

@@ -1,4 +1,5 @@
 /** Makes the runtime a production dependency in `package.json`, and leaves the rest of the file as it is. */
+import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { tryOrNull } from './errors.js';
 import { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
@@ -8,7 +9,10 @@ const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] 
 const SECTIONS = ['devDependencies', ...PRODUCTION] as const;
 
 type Packages = Readonly<Record<string, string>>;
-export type Manifest = Partial<Record<(typeof SECTIONS)[number] | 'scripts', Packages>> & { type?: string };
+export type Manifest = Partial<Record<(typeof SECTIONS)[number] | 'scripts', Packages>> & {
+  type?: string;
+  private?: boolean;
+};
 
 /** @throws SyntaxError */
 export const parseManifest = (text: string): Manifest =>
@@ -30,7 +34,7 @@ export function listManifests(files: readonly string[]): string[] {
  *
  * @returns null if none is declared
  */
-export function findRuntimeSpec(manifest: string): string | null {
+export function findDeclaredRuntime(manifest: string): string | null {
   for (const folder of ancestorsOf(dirname(manifest))) {
     const spec = readSpec(join(folder, 'package.json'), RUNTIME);
     if (spec === undefined) continue;
@@ -41,9 +45,49 @@ export function findRuntimeSpec(manifest: string): string | null {
   return null;
 }
 
+/** The source that a package may depend on in production. Null for a path in a published package, whose users lack that path. */
+export function findRuntimeSpec(manifest: string): string | null {
+  const spec = findDeclaredRuntime(manifest);
+  return spec !== null && isLocalSpec(spec) && isPublished(manifest) ? null : spec;
+}
+
+export const isLocalSpec = (spec: string): boolean =>
+  /^(?:file:|link:|portal:|\.|~\/)/.test(spec) || isAbsolute(spec);
+
+const PUBLISHING_FIELDS = [
+  'files',
+  'publishConfig',
+  'exports',
+  'bin',
+  'module',
+  'types',
+  'typings',
+  'peerDependencies',
+];
+const PUBLISHING_SCRIPTS = ['prepublishOnly', 'prepublish', 'prepack'];
+
+/**
+ * Heuristic: npm would publish the package, and it is prepared for that. Many services lack `private`, and have a `main` from
+ * `npm init`. So `{ files }` and `{ main }` count as published, and `{ main, scripts: { start } }` does not.
+ */
+export function isPublished(path: string): boolean {
+  const manifest = readManifest(path);
+  if (manifest.private || !Object.hasOwn(manifest, 'name')) return false;
+  return (
+    PUBLISHING_FIELDS.some((field) => Object.hasOwn(manifest, field)) ||
+    PUBLISHING_SCRIPTS.some((name) => manifest.scripts?.[name]) ||
+    existsSync(join(path, '../.npmignore')) ||
+    (Object.hasOwn(manifest, 'main') && !manifest.scripts?.start)
+  );
+}
+
+/** Empty if the file is missing or invalid. */
+export const readManifest = (path: string): Manifest =>
+  tryOrNull(() => parseManifest(readOrEmpty(path) || '{}')) ?? {};
+
 export function readSpec(path: string, name: string): string | undefined {
-  const manifest = tryOrNull(() => parseManifest(readOrEmpty(path) || '{}'));
-  return SECTIONS.map((section) => manifest?.[section]?.[name]).find(Boolean);
+  const manifest = readManifest(path);
+  return SECTIONS.map((section) => manifest[section]?.[name]).find(Boolean);
 }
 
 /** The local tarballs from which a package installs the runtime and the ESLint plugin. */
@@ -84,19 +128,22 @@ export function setDependency(
 }
 
 /**
- * Undoes `addRuntime` in a manifest that has been edited since.
+ * Gives some packages their former entries back, in a manifest that has been edited since.
  *
- * @param before the text that `addRuntime` was given
  * @throws SyntaxError
  */
-export function removeRuntime(text: string, before: string): string {
-  const { dependencies: { [RUNTIME]: spec, ...others } = {}, devDependencies } = parseManifest(text);
-  if (spec === undefined) return text;
-  const removed = withField(text, 'dependencies', others);
-  const devSpec = parseManifest(before).devDependencies?.[RUNTIME];
-  return devSpec === undefined
-    ? removed
-    : withField(removed, 'devDependencies', { ...devDependencies, [RUNTIME]: devSpec });
+export function restoreDependencies(text: string, before: string, names: readonly string[]): string {
+  const [current, former] = [parseManifest(text), parseManifest(before)];
+  return SECTIONS.reduce((restored, section) => {
+    if (names.every((name) => current[section]?.[name] === former[section]?.[name])) return restored;
+    const entries = new Map(Object.entries(current[section] ?? {}));
+    for (const name of names) {
+      const spec = former[section]?.[name];
+      if (spec === undefined) entries.delete(name);
+      else entries.set(name, spec);
+    }
+    return withField(restored, section, Object.fromEntries(entries));
+  }, text);
 }
 
 /** Sets a top-level field, with the file's indentation and line endings. */

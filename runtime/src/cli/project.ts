@@ -22,7 +22,12 @@ export function writeInto(file: string, text: string): void {
   writeFileSync(file, text);
 }
 
-const NPM = { name: 'npm', files: ['package-lock.json'], add: 'install', dev: '--save-dev' };
+const NPM = {
+  name: 'npm',
+  files: ['package-lock.json', 'npm-shrinkwrap.json'],
+  add: 'install',
+  dev: '--save-dev',
+};
 const MANAGERS = [
   { name: 'pnpm', files: ['pnpm-lock.yaml', 'pnpm-workspace.yaml'], add: 'add', dev: '--save-dev' },
   { name: 'yarn', files: ['yarn.lock'], add: 'add', dev: '--dev' },
@@ -30,14 +35,20 @@ const MANAGERS = [
   NPM,
 ];
 
-/** The package manager that a folder names, or else the one whose files it has. */
-function findManagerIn(folder: string): typeof NPM | undefined {
+/** Holds the user's choice among several package managers, so that it also reaches the `init` that the installer starts. */
+export const CHOSEN_MANAGER = 'LOCKPROOF_CHOSEN_MANAGER';
+
+/** The package manager that a folder names or the user has chosen, or else all whose files it has. */
+export function listManagersIn(folder: string): (typeof NPM)[] {
   const declared = /"packageManager"\s*:\s*"(\w+)@/.exec(readOrEmpty(join(folder, 'package.json')))?.[1];
-  return (
+  const present = MANAGERS.filter(({ files }) => files.some((file) => existsSync(join(folder, file))));
+  const named =
     MANAGERS.find(({ name }) => name === declared) ??
-    MANAGERS.find(({ files }) => files.some((file) => existsSync(join(folder, file))))
-  );
+    present.find(({ name }) => name === process.env[CHOSEN_MANAGER]);
+  return named ? [named] : present;
 }
+
+const findManagerIn = (folder: string): typeof NPM | undefined => listManagersIn(folder)[0];
 
 const detectManager = (folder: string): typeof NPM =>
   ancestorsOf(folder).map(findManagerIn).find(Boolean) ?? NPM;
@@ -55,7 +66,13 @@ export function findInstallRoot(folder: string): { root: string; files: string[]
 
 /** The lock files that cover a package, whether they exist or not. */
 export const listLockFiles = (manifest: string): string[] =>
-  findInstallRoot(dirname(manifest)).files.filter((path) => /lock[^\\/]*$/.test(path));
+  findInstallRoot(dirname(manifest)).files.filter((path) => !path.endsWith('pnpm-workspace.yaml'));
+
+/** The files of all package managers. One may write another's: npm keeps a `yarn.lock` up to date. */
+export function listManagerFiles(manifest: string): string[] {
+  const { root } = findInstallRoot(dirname(manifest));
+  return MANAGERS.flatMap(({ files }) => files.map((file) => join(root, file)));
+}
 
 /** The command that adds development dependencies. Not for Lockproof's own packages, which are not in the registry. */
 export function installing(packages: readonly string[]): string {

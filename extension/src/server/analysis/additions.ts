@@ -2,7 +2,15 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import { languageOfFile } from '../../protocol/languages.js';
-import { addRuntime, CLI_TEXTS, findRuntimeSpec, listManifests, manifestFor, planTest } from '../cli.js';
+import {
+  addRuntime,
+  CLI_TEXTS,
+  findDeclaredRuntime,
+  findRuntimeSpec,
+  listManifests,
+  manifestFor,
+  planTest,
+} from '../cli.js';
 import type { Language } from '../texts.js';
 import { editsBetween } from './edits.js';
 import type { Sources } from './sources.js';
@@ -10,13 +18,14 @@ import type { EditOffer } from './types.js';
 
 /**
  * `declared`: an installable source is known, from `devDependencies` or an enclosing workspace.
+ * `development`: a source is known, but the package is published, so only its tests may import the runtime.
  * @returns null outside a valid JavaScript package
  */
-export function runtimeStateOf(path: string): 'declared' | 'missing' | 'production' | null {
+export function runtimeStateOf(path: string): 'declared' | 'development' | 'missing' | 'production' | null {
   const manifest = languageOfFile(path)?.endsWith('script') ? manifestFor(path) : null;
   if (manifest === null) return null;
   const spec = findRuntimeSpec(manifest);
-  if (spec === null) return 'missing';
+  if (spec === null) return findDeclaredRuntime(manifest) === null ? 'missing' : 'development';
   try {
     return addRuntime(readFileSync(manifest, 'utf8'), spec) === null ? 'production' : 'declared';
   } catch {

@@ -1,11 +1,12 @@
 /** The last steps of `init --ci`: it offers a baseline of the findings that are left, and a job that fails on new ones. */
+import { resolve } from 'node:path';
 import { writeBaseline } from '../check/baseline.js';
 import type { Run } from '../check/run.js';
 import { formatCommand } from '../invocation.js';
-import { relativePath } from '../paths.js';
+import { readOrEmpty, relativePath } from '../paths.js';
 import { writeInto } from '../project.js';
 import { BASELINE_FILE, planBaselineKeys } from './baseline.js';
-import { showChanges, type TextChange } from './edits.js';
+import { formatText, showChanges, type TextChange } from './edits.js';
 import { planJobs } from './jobs.js';
 
 export interface CiSetup {
@@ -20,8 +21,11 @@ export const NO_CI_SETUP: CiSetup = { baseline: null, jobs: [] };
 /** @param isConfirmed true with `--yes` */
 export async function setUpCi(run: Run, isConfirmed: boolean): Promise<CiSetup> {
   const { terminal, texts, result, model } = run;
-  const offer = async (changes: readonly TextChange[], question: string): Promise<boolean> => {
-    if (changes.length === 0) return false;
+  const offer = async (drafts: readonly TextChange[], question: string): Promise<boolean> => {
+    if (drafts.length === 0) return false;
+    const changes = await Promise.all(
+      drafts.map(async (draft) => ({ ...draft, after: await formatText(draft, model) })),
+    );
     terminal.say();
     showChanges(changes, terminal);
     const answer = isConfirmed || (await terminal.ask(question));
@@ -34,9 +38,13 @@ export async function setUpCi(run: Run, isConfirmed: boolean): Promise<CiSetup> 
   const isRecorded = model.readBaseline(BASELINE_FILE) !== null;
   const question = isRecorded
     ? texts.init.useBaseline(BASELINE_FILE)
-    : texts.init.recordBaseline(BASELINE_FILE, result.findings.length);
+    : texts.init.recordBaseline(BASELINE_FILE);
   const hasBaseline = await offer(planBaselineKeys(run), question);
-  if (hasBaseline && !isRecorded) writeBaseline(BASELINE_FILE, result, model);
+  if (hasBaseline && !isRecorded) {
+    writeBaseline(BASELINE_FILE, result, model);
+    const path = resolve(BASELINE_FILE);
+    writeInto(path, await formatText({ path, before: null, after: readOrEmpty(path) }, model));
+  }
   if (hasBaseline)
     terminal.say(texts.init.baselineNamed(BASELINE_FILE, formatCommand('check', '--no-baseline')));
 

@@ -2,6 +2,7 @@
 import type { Edit } from 'eslint-plugin-lockproof/project';
 import { hunksBetween } from '../lines.js';
 import { relativePath } from '../paths.js';
+import type { Model } from '../plugin.js';
 import type { Terminal } from '../terminal.js';
 
 export interface TextChange {
@@ -16,6 +17,11 @@ export const apply = (text: string, edits: readonly Edit[]): string =>
   [...edits]
     .sort((a, b) => b.range[0] - a.range[0])
     .reduce((all, { range, text: added }) => all.slice(0, range[0]) + added + all.slice(range[1]), text);
+
+/** The new text as the project's Prettier or Biome would write it, unless the file was not formatted before. */
+export async function formatText({ path, before, after }: TextChange, model: Model): Promise<string> {
+  return (await model.formatChange({ path, before: before ?? '', after, edits: [] })).after;
+}
 
 /** The removed lines with `-`, and the added ones with `+`. */
 export function listChangedLines(before: string, after: string): string[] {

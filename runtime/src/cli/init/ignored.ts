@@ -1,4 +1,4 @@
-/** CI installs Lockproof from tarballs in the repository, and many projects let Git ignore `*.tgz`. */
+/** CI has only what is committed, and many projects let Git ignore `*.tgz` or their lock file. */
 import { spawnSync } from 'node:child_process';
 import { relativePath } from '../paths.js';
 

@@ -6,10 +6,12 @@ import { tryOrNull } from '../errors.js';
 import { createEslint, findEslintConfig, readsEslintrc, type ConfigKind } from '../eslint.js';
 import { ancestorsOf, findRepository, readOrEmpty } from '../paths.js';
 import { PLUGIN, type Model } from '../plugin.js';
-import { findPackage } from '../project.js';
+import { findInstallRoot, findPackage } from '../project.js';
 import { apply } from './edits.js';
 import { addToEslintrc, propertyOf } from './eslintrc.js';
 import { addToFlat, newConfig } from './flat.js';
+import { hasLintSetup } from './linters.js';
+import { readOtherRules } from './other-rules.js';
 import { exported, type Node } from './syntax.js';
 
 /** An install from git exports the plugin as a sub-path. */
@@ -45,10 +47,10 @@ export async function planConfig(
   { replacesPreset }: { replacesPreset: boolean },
 ): Promise<ConfigPlan> {
   const plugin = PLUGIN_SPECIFIERS.find((name) => findPackage(name) !== null);
-  const folders = ancestorsOf(folder, findRepository(folder) ?? folder);
+  const folders = ancestorsOf(folder, findRepository(folder) ?? findInstallRoot(folder).root);
   const find = (kind: ConfigKind): string | undefined =>
     folders.map((each) => findEslintConfig(each, kind)).find(Boolean);
-  // npm installs ESLint as the plugin's peer, also in a project that does not use it.
+  // Another package may have brought ESLint into a project that does not use it.
   const declaresEslint = folders.some((each) => /"eslint"\s*:/.test(readOrEmpty(join(each, 'package.json'))));
   const usesEslint =
     findPackage('eslint') !== null && (declaresEslint || !!find('flat') || !!find('eslintrc'));
@@ -59,7 +61,7 @@ export async function planConfig(
   const eslint = { kind: 'flat', plugin } as const;
   const flat = find('flat');
   if (flat) {
-    const missing = (await skipsTypeScript(folder, sources)) ? ['typescript'] : [];
+    const missing = (await mayAddTypeScript(folder, sources)) ? ['typescript'] : [];
     return planEdit(flat, eslint, (text) => {
       const add = (names: string[]): Edit[] | null => addToFlat(text, parse(flat, text), plugin, ...names);
       if (!text.includes(plugin)) return add([...missing, PRESET]);
@@ -76,19 +78,25 @@ export async function planConfig(
         : editEslintrc(eslintrc, text, (code) => parse('eslintrc.cjs', code)),
     );
   }
+  if (hasLintSetup(folder)) return planOwnConfig(join(folder, model.CONFIG_FILE));
   return { path: join(folder, 'eslint.config.mjs'), eslint, before: null, after: newConfig(plugin, PRESET) };
 }
 
-/** True if the project has TypeScript, and ESLint lints none of it although it would with `configs.typescript`. */
-async function skipsTypeScript(folder: string, sources: readonly string[]): Promise<boolean> {
+/** True if ESLint lints none of the project's TypeScript, and with `configs.typescript` would apply only our rules to it. */
+async function mayAddTypeScript(folder: string, sources: readonly string[]): Promise<boolean> {
   const typed = sources.filter((path) => /(?<!\.d|\.config)\.(?:[cm]?ts|tsx)$/.test(path));
-  const lintsAny = async (overrideConfig?: { files: string[] }): Promise<boolean> => {
+  const listLinted = async (overrideConfig?: { files: string[] }): Promise<{ otherRules: string[] }[]> => {
     const eslint = await createEslint(folder, 'flat', { overrideConfig });
-    for (const path of typed) if (await eslint?.calculateConfigForFile(path)) return true;
-    return false;
+    const linted = [];
+    for (const path of typed)
+      if (eslint && (await eslint.calculateConfigForFile(path)))
+        linted.push({ otherRules: await readOtherRules(eslint, path) });
+    return linted;
   };
   try {
-    return !(await lintsAny()) && (await lintsAny({ files: ['**/*.{ts,tsx,mts,cts}'] }));
+    if ((await listLinted()).length > 0) return false;
+    const gained = await listLinted({ files: ['**/*.{ts,tsx,mts,cts}'] });
+    return gained.length > 0 && gained.every(({ otherRules }) => otherRules.length === 0);
   } catch {
     // The command reports a configuration that does not load.
     return false;
@@ -103,7 +111,7 @@ function switchPreset(text: string): Edit[] | null {
     : null;
 }
 
-function planOwnConfig(path: string): ConfigPlan {
+export function planOwnConfig(path: string): ConfigPlan {
   const before = existsSync(path) ? readFileSync(path, 'utf8') : null;
   const config = { $schema: findSchema(), preset: 'recommended', exclude: [], rules: {} };
   return { path, eslint: null, before, after: before ?? `${JSON.stringify(config, null, 2)}\n` };

@@ -1,13 +1,14 @@
 /** The messages of `lockproof init`. */
 import { message } from 'eslint-plugin-lockproof/text';
 import { DOCKER_TEXTS } from '../docker/texts.js';
+import { INSTALL_TEXTS } from '../install/texts.js';
 
 export const catalog = {
   summary: { en: 'configure Lockproof, and run the first check', zh: '配置 Lockproof，并执行首次检查' },
   usage: { en: 'lockproof init [options]', zh: 'lockproof init [选项]' },
   about: {
-    en: 'Adds the rules to your ESLint configuration, or creates lockproof.config.json in a project without ESLint. Makes lockproof a production dependency, because fixes import it. Shows the changes and asks before it writes.',
-    zh: '把规则加入 ESLint 配置；没有 ESLint 的项目则创建 lockproof.config.json。修复后的代码会导入 lockproof，因此同时把它设为生产依赖。写入前会显示修改并请求确认。',
+    en: 'Adds the rules to your ESLint configuration, or creates lockproof.config.json in a project without ESLint. Makes lockproof a production dependency, because fixes import it, unless your package is published. Shows the changes and asks before it writes.',
+    zh: '把规则加入 ESLint 配置；没有 ESLint 的项目则创建 lockproof.config.json。修复后的代码会导入 lockproof，因此同时把它设为生产依赖（要发布的包除外）。写入前会显示修改并请求确认。',
   },
   options: {
     yes: { en: 'write without asking', zh: '不询问，直接写入' },
@@ -29,8 +30,8 @@ export const catalog = {
   }),
   runInCi: message({
     en: (command: string) =>
-      `This project does not use ESLint. To fail CI on a wrong lock, run there: ${command}`,
-    zh: (command) => `此项目没有使用 ESLint。要让 CI 在锁有错误时失败，请在 CI 中运行：${command}`,
+      `No CI job was found that checks this folder. To fail CI on a wrong lock, run there: ${command}`,
+    zh: (command) => `没有找到检查此目录的 CI 作业。要让 CI 在锁有错误时失败，请在 CI 中运行：${command}`,
   }),
   offerBaseline: message({
     en: (check: string, command: string) =>
@@ -39,9 +40,8 @@ export const catalog = {
       `要查看这些问题，请运行：${check}\n请先尽量修复，再让 CI 接受剩余的问题、只对新问题报错：${command}`,
   }),
   recordBaseline: message({
-    en: (file: string, count: number) =>
-      `Record ${count === 1 ? 'this finding' : `these ${count} findings`} in ${file}, so that only new ones fail?`,
-    zh: (file, count) => `把这 ${count} 个问题记入 ${file}，之后只对新问题报错吗？`,
+    en: (file: string) => `Record today's findings in ${file}, so that only new ones fail?`,
+    zh: (file) => `把现有的问题记入 ${file}，之后只对新问题报错吗？`,
   }),
   useBaseline: message({
     en: (file: string) => `Let check, ESLint and the editor accept the findings in ${file}?`,
@@ -71,6 +71,7 @@ export const catalog = {
     zh: (files) => `Git 忽略了 Lockproof 的压缩包，重新检出后将无法安装。请运行：git add --force ${files}`,
   }),
   docker: DOCKER_TEXTS,
+  install: INSTALL_TEXTS,
   cancelled: { en: 'Nothing was written.', zh: '没有写入任何内容。' },
   written: message({
     en: (file: string) => `Wrote ${file}. The first check:`,
@@ -80,9 +81,37 @@ export const catalog = {
     en: (file: string) => `${file} already configures Lockproof. Check result:`,
     zh: (file) => `${file} 已配置 Lockproof。检查结果：`,
   }),
-  rejected: message({
-    en: (reason: string) => `ESLint rejected the change, so it was undone (${reason}).`,
-    zh: (reason) => `ESLint 无法加载修改后的配置，已撤销修改（${reason}）。`,
+  undone: message({
+    en: (file: string, reason: string) => `The change to ${file} was undone (${reason}).`,
+    zh: (file, reason) => `已撤销对 ${file} 的修改（${reason}）。`,
+  }),
+  otherRulesDiffer: message({
+    en: (file: string) => `it changed your other rules for ${file}`,
+    zh: (file) => `它改变了 ${file} 的其他规则`,
+  }),
+  hides: message({
+    en: (file: string, hidden: string) =>
+      `${file} makes ESLint ignore your rules in ${hidden}. Lockproof 0.7.0 wrote such a file. Delete it, then run this command again.`,
+    zh: (file, hidden) =>
+      `${file} 使 ESLint 忽略了 ${hidden} 中的规则。Lockproof 0.7.0 会写出这样的文件。请删除它，再重新运行。`,
+  }),
+  sharedConfig: message({
+    en: (file: string) =>
+      `${file} stays as it is, because the lint of other packages would fail on their findings. To add the rules to it, set Lockproof up in its folder.`,
+    zh: (file) =>
+      `${file} 保持不变，否则其他包的 lint 会因它们的问题而失败。要把规则加入其中，请在它所在的目录配置 Lockproof。`,
+  }),
+  separateConfigs: message({
+    en: (files: string) =>
+      `These ESLint configurations were not changed: ${files}. The check covers their code all the same. To add the rules to one, set Lockproof up in its package too.`,
+    zh: (files) =>
+      `以下 ESLint 配置没有修改：${files}。check 仍会检查它们的代码。要把规则加入其中某个配置，请在它所在的包里也配置 Lockproof。`,
+  }),
+  publishesTarball: message({
+    en: (manifest: string) =>
+      `If you publish ${manifest}, its users cannot install lockproof from a local path. Move lockproof to devDependencies, or to keep importing it, list it in bundleDependencies. Otherwise set "private": true.`,
+    zh: (manifest) =>
+      `如果发布 ${manifest}，它的使用者无法从本地路径安装 lockproof。请把 lockproof 移到 devDependencies；若仍要导入它，则把它列入 bundleDependencies。如果不发布，请设置 "private": true。`,
   }),
   ruleOff: message({
     en: (rule: string) => `${rule} is not enabled`,
@@ -102,10 +131,9 @@ export const catalog = {
         `请手动修改 ${file}：import lockproof from '${plugin}'，并把 lockproof.configs.${preset} 放在最后一项。如果 ESLint 还不能读取你的 TypeScript，再加上 lockproof.configs.typescript`,
     }),
     eslintrc: message({
-      en: (file: string, plugin: string, preset: string) =>
-        `Install ${plugin}, and add to ${file} by hand, under extends: plugin:lockproof/legacy-${preset}`,
-      zh: (file, plugin, preset) =>
-        `请安装 ${plugin}，并在 ${file} 的 extends 里手动加上 plugin:lockproof/legacy-${preset}`,
+      en: (file: string, _plugin: string, preset: string) =>
+        `Add to ${file} by hand, under extends: plugin:lockproof/legacy-${preset}`,
+      zh: (file, _plugin, preset) => `请在 ${file} 的 extends 里手动加上 plugin:lockproof/legacy-${preset}`,
     }),
   },
 };

@@ -1,7 +1,8 @@
 /** The files that an install writes. It takes minutes, so taking them back has to keep what the user has saved meanwhile. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { addRuntime, removeRuntime } from '../manifest.js';
+import { isDeepStrictEqual } from 'node:util';
+import { addRuntime, parseManifest, restoreDependencies, RUNTIME } from '../manifest.js';
 import { listsRuntime } from './manager.js';
 
 interface Change {
@@ -45,7 +46,18 @@ export class Changes {
   addDependency(manifest: string, spec: string): void {
     const before = readFileSync(manifest, 'utf8');
     const after = addRuntime(before, spec);
-    if (after !== null) this.write(manifest, after, (text) => removeRuntime(text, before));
+    if (after !== null) this.writeManifest(manifest, after, [RUNTIME]);
+  }
+
+  /** @param names the packages whose entries change */
+  writeManifest(path: string, after: string, names: readonly string[]): void {
+    const before = readFileSync(path, 'utf8');
+    // Yarn formats a manifest anew, which is no edit of the user's.
+    this.write(path, after, (text) =>
+      isDeepStrictEqual(parseManifest(text), parseManifest(after))
+        ? before
+        : restoreDependencies(text, before, names),
+    );
   }
 
   /** The package manager writes this file. A version without the runtime is someone else's, as after a `git pull`. */

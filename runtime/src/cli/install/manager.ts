@@ -1,14 +1,20 @@
 /** What can be known of a package's manager without running it: whether it can run, and what it has installed. */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, win32 } from 'node:path';
-import { parseManifest, RUNTIME } from '../manifest.js';
+import { findRuntimeSpec, isPublished, parseManifest, RUNTIME } from '../manifest.js';
 import { ancestorsOf, readOrEmpty } from '../paths.js';
 import { managerOf } from '../project.js';
 
 type System = Pick<NodeJS.Process, 'env' | 'platform'>;
 
-/** Why the runtime cannot be installed into a package; null if it can. */
-export function findInstallObstacle(manifest: string): 'badManifest' | 'noManager' | 'uncFolder' | null {
+type ManagerObstacle = 'badManifest' | 'noManager' | 'uncFolder';
+
+/** Why the runtime cannot become a production dependency of a package; null if it can. */
+export const findInstallObstacle = (manifest: string): ManagerObstacle | 'published' | null =>
+  isPublished(manifest) && findRuntimeSpec(manifest) === null ? 'published' : findManagerObstacle(manifest);
+
+/** Why nothing can be installed into a package; null if its package manager can run. */
+export function findManagerObstacle(manifest: string): ManagerObstacle | null {
   if (isUncPath(manifest, process)) return 'uncFolder';
   try {
     accessSync(manifest, constants.W_OK);

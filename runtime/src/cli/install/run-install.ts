@@ -1,7 +1,7 @@
 /** Installs what a `package.json` lists, with its own package manager. The editor and a clone's `npm run init` share this folder. */
 import { dirname } from 'node:path';
 import type { Localized } from 'eslint-plugin-lockproof/text';
-import { installingAll, listLockFiles } from '../project.js';
+import { installingAll, listManagerFiles } from '../project.js';
 import type { Changes } from './changes.js';
 import { runCommand } from './command.js';
 import { isRuntimeInstalled } from './manager.js';
@@ -29,7 +29,7 @@ export async function runInstall(
   const command = installingAll(cwd);
   const lines: string[] = [];
   const limit = AbortSignal.timeout(TIMEOUT_MINUTES * 60_000);
-  for (const path of listLockFiles(manifest)) changes.expectLockFile(path);
+  for (const path of listManagerFiles(manifest)) changes.expectLockFile(path);
   onLine(command);
   const hasSucceeded = await runCommand(command, {
     cwd,
@@ -47,8 +47,16 @@ export async function runInstall(
     throw new Error(texts.installedNothing(command, findCause(lines)));
 }
 
+/** Warnings, and the lines with which npm frames a cause. */
+const NO_CAUSE =
+  /^(?:npm )?warn|^npm (?:error|ERR!)\s*(?:$|code |path |errno |syscall |node_modules\/|While resolving|A complete log|.*(?::|from the root project)$)/i;
+
 /** Heuristic: the first lines that speak of an error, or else the last ones. */
 function findCause(lines: readonly string[]): string {
-  const errors = lines.filter((line) => /\bERR|error\b|not found/i.test(line));
-  return (errors.length > 0 ? errors.slice(0, MAX_CAUSE_LINES) : lines.slice(-MAX_CAUSE_LINES)).join(' ');
+  const errors = lines
+    .filter((line) => /\bERR|error\b|not found/i.test(line) && !NO_CAUSE.test(line))
+    .map((line) => line.replace(/^npm (?:error|ERR!)\s*/, ''));
+  return errors.length > 0
+    ? errors.slice(0, MAX_CAUSE_LINES).join('; ')
+    : lines.slice(-MAX_CAUSE_LINES).join(' ');
 }

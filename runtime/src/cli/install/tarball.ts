@@ -25,8 +25,12 @@ const isSeenByGit = async (root: string, file: string): Promise<boolean> =>
   !!(await git(root, 'ls-files', '--cached', '--others', '--exclude-standard', '--', file));
 
 /** The packages of a workspace share one copy. No pattern can include a file of an ignored folder again, so the next folder is tried. */
-export async function placeTarball(source: string, root: string, changes: Changes): Promise<Tarball> {
-  const folders = listTarballFolders(root);
+export async function placeTarball(
+  source: string,
+  root: string,
+  changes: Changes,
+  folders = listTarballFolders(root),
+): Promise<Tarball> {
   const pattern = basename(source).replace(/-\d.*/, '-*.tgz');
   const hasGit = (await git(root, 'rev-parse', '--is-inside-work-tree')) !== null;
   const { count } = changes;
@@ -56,15 +60,19 @@ export function listTarballFolders(root: string): string[] {
 }
 
 /** Another build of the same version gets a name of its own, because lock files and caches know a tarball by its path. */
-function copyTarball(source: string, folder: string, changes: Changes): string {
+export function tarballPathIn(folder: string, source: string): string {
   const [content, stem] = [readFileSync(source), basename(source, '.tgz')];
   const builds = (existsSync(folder) ? readdirSync(folder) : []).filter(
     (name) => name.startsWith(stem) && name.endsWith('.tgz'),
   );
   const same = builds.find((name) => content.equals(readFileSync(join(folder, name))));
   const hash = createHash('sha256').update(content).digest('hex').slice(0, 8);
-  const path = join(folder, same ?? (builds.length > 0 ? `${stem}-${hash}.tgz` : `${stem}.tgz`));
-  if (!same) changes.write(path, content);
+  return join(folder, same ?? (builds.length > 0 ? `${stem}-${hash}.tgz` : `${stem}.tgz`));
+}
+
+function copyTarball(source: string, folder: string, changes: Changes): string {
+  const path = tarballPathIn(folder, source);
+  if (!existsSync(path)) changes.write(path, readFileSync(source));
   return path;
 }
 

@@ -12,6 +12,12 @@ export const INSTALL_TEXTS = {
         `The package manager of ${manifest} is not on the PATH that Lockproof was started with.`,
       zh: (manifest) => `${manifest} 使用的包管理器不在 Lockproof 启动时的 PATH 中。`,
     }),
+    published: message({
+      en: (manifest: string) =>
+        `${manifest} looks like a published package, whose users could not install a local tarball. So its fixes use Lua instead of the runtime. If you never publish it, set "private": true.`,
+      zh: (manifest) =>
+        `${manifest} 看起来是要发布的包，而它的使用者无法安装本地压缩包，因此它的修复使用 Lua 而不是运行时。如果你从不发布它，请设置 "private": true。`,
+    }),
     uncFolder: message({
       en: (manifest: string) =>
         `Package managers cannot run in the UNC folder of ${manifest}. Map it to a drive letter, or open it with the WSL extension.`,
@@ -19,6 +25,16 @@ export const INSTALL_TEXTS = {
         `包管理器无法在 ${manifest} 所在的 UNC 文件夹中运行。请把它映射为盘符，或用 WSL 扩展打开。`,
     }),
   },
+  severalManagers: message({
+    en: (files: string) =>
+      `This project has the files of several package managers: ${files}. Delete those that you do not use, or set "packageManager" in package.json.`,
+    zh: (files) =>
+      `此项目有多个包管理器的文件：${files}。请删除不用的文件，或在 package.json 中设置 "packageManager"。`,
+  }),
+  useManager: message({
+    en: (files: string, manager: string) => `This project has ${files}. Does its CI install with ${manager}?`,
+    zh: (files, manager) => `此项目有 ${files}。它的 CI 用 ${manager} 安装依赖吗？`,
+  }),
   cancelled: { en: 'You cancelled it.', zh: '安装已取消。' },
   timedOut: message({
     en: (command: string, minutes: number) => `${command} did not end within ${minutes} minutes.`,
