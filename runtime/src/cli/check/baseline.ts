@@ -1,8 +1,9 @@
 /** Applies, records and prunes baselines. The plugin reads and matches them, for ESLint and the editor too. */
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { BaselineEntry } from 'eslint-plugin-lockproof/project';
 import { groupBy } from '../groups.js';
-import { relativePath } from '../paths.js';
+import { readOrEmpty, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
 import { writeInto } from '../project.js';
 import { analyzeFiles } from './pool.js';
@@ -122,25 +123,35 @@ export async function applyBaseline(
 /**
  * @param before the comparison before a fix. What was unused then stays, since it may be meant for a run with another preset.
  */
-export function pruneBaselines(
+export async function pruneBaselines(
   { files, unused, result }: Comparison,
   before: Comparison | null,
-  model: Model,
-): BaselineSummary {
+  context: RunContext,
+): Promise<BaselineSummary> {
   const removed = new Map(
     Array.from(unused, ([record, count]) => [record, Math.max(0, count - (before?.unused.get(record) ?? 0))]),
   );
   let summary = result.baseline;
   for (const file of files) {
-    const text = model.pruneBaseline(file, removed);
+    const text = context.model.pruneBaseline(file, removed);
     if (text === null) continue;
-    writeInto(file, text);
+    await writeFormatted(file, text, context);
     summary = { ...summary, pruned: true };
   }
   return summary;
 }
 
-export function writeBaseline(file: string, result: CheckResult, model: Model): BaselineSummary {
-  writeInto(file, model.formatBaseline(file, result));
+export async function writeBaseline(
+  file: string,
+  result: CheckResult,
+  context: RunContext,
+): Promise<BaselineSummary> {
+  await writeFormatted(file, context.model.formatBaseline(file, result), context);
   return { file, written: result.findings.length, old: 0, repaired: 0 };
+}
+
+/** A baseline is committed, so the project's Prettier or Biome checks it too. */
+async function writeFormatted(file: string, text: string, { model, options }: RunContext): Promise<void> {
+  const change = { path: resolve(file), before: readOrEmpty(file), after: text, edits: [] };
+  writeInto(file, options.trustsProject ? (await model.formatChange(change)).after : text);
 }

@@ -83,14 +83,14 @@ export async function runCheck(check: CheckContext): Promise<Run> {
   await progress.throwIfStopped();
   if (plan && fix === 'write') writeReplacements([...plan.sources, ...plan.manifests], texts);
   const prunes = compared && (options.prunesBaseline || beforeFix);
-  const summary = prunes ? pruneBaselines(compared, beforeFix, model) : shown.baseline;
+  const summary = prunes ? await pruneBaselines(compared, beforeFix, context) : shown.baseline;
   const failsOnUndecided =
     options.isDefaultFailOn && analyzer.project.isRuleChosen('no-undecided-lock', process.cwd());
   return {
     ...context,
     options: failsOnUndecided ? { ...options, failOn: 'undecided' } : options,
     result: writesBaseline
-      ? { ...shown, findings: [], baseline: writeBaseline(baseline, shown, model) }
+      ? { ...shown, findings: [], baseline: await writeBaseline(baseline, shown, context) }
       : { ...shown, baseline: summary },
   };
 }

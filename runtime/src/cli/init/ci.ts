@@ -1,9 +1,8 @@
 /** The last steps of `init --ci`: it offers a baseline of the findings that are left, and a job that fails on new ones. */
-import { resolve } from 'node:path';
 import { writeBaseline } from '../check/baseline.js';
 import type { Run } from '../check/run.js';
 import { formatCommand } from '../invocation.js';
-import { readOrEmpty, relativePath } from '../paths.js';
+import { relativePath } from '../paths.js';
 import { writeInto } from '../project.js';
 import { BASELINE_FILE, planBaselineKeys } from './baseline.js';
 import { formatText, showChanges, type TextChange } from './edits.js';
@@ -40,11 +39,7 @@ export async function setUpCi(run: Run, isConfirmed: boolean): Promise<CiSetup> 
     ? texts.init.useBaseline(BASELINE_FILE)
     : texts.init.recordBaseline(BASELINE_FILE);
   const hasBaseline = await offer(planBaselineKeys(run), question);
-  if (hasBaseline && !isRecorded) {
-    writeBaseline(BASELINE_FILE, result, model);
-    const path = resolve(BASELINE_FILE);
-    writeInto(path, await formatText({ path, before: null, after: readOrEmpty(path) }, model));
-  }
+  if (hasBaseline && !isRecorded) await writeBaseline(BASELINE_FILE, result, run);
   if (hasBaseline)
     terminal.say(texts.init.baselineNamed(BASELINE_FILE, formatCommand('check', '--no-baseline')));
 

@@ -51,13 +51,14 @@ export const command = defineCommand(FLAGS, async (call) => {
   const { unconfigured, written, configured } = texts.init;
   if (problem !== null) terminal.aside(`lockproof: ${problem}\n`);
   terminal.say(problem === null ? (changed ? written : configured)(config) : unconfigured);
-  const options = readOptions([], { 'no-eslint-config': problem !== null }, texts);
+  // The check would load a configuration that uses Lockproof, and fail on a broken one.
+  const hasSkippedSettings = problem !== null && usesLockproof(plan.path);
+  const options = readOptions([], { 'no-eslint-config': hasSkippedSettings }, texts);
   const run = await runCheck({ ...call, model, options });
   // The findings of the first check are no failure of the set-up.
   const isChecked = exitCodeOf(run.result, run.options) !== EXIT.failed;
   printSummary(run, (await listEntries(run)).length);
   // Rules that are added by hand need the baseline too. It must not come from a check that has skipped the project's settings.
-  const hasSkippedSettings = problem !== null && usesLockproof(plan.path);
   const ci =
     values.ci && isChecked && !hasSkippedSettings ? await setUpCi(run, values.yes ?? false) : NO_CI_SETUP;
   if (!values.ci && run.result.findings.length > 0)
