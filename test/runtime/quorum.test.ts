@@ -1,6 +1,13 @@
 /** Locks on several independent servers: real ones, of which some are unresponsive, down or held by another client. */
 import { Redis } from 'ioredis';
-import { createLocks, LockUnavailableError, type LockLease, type Locks } from 'lockproof';
+import {
+  createLocks,
+  LockUnavailableError,
+  renewLease,
+  type LockLease,
+  type Locks,
+  type RedisClient,
+} from 'lockproof';
 import {
   InMemoryRedis,
   startFaultProxy,
@@ -26,6 +33,7 @@ let nodes: [Node, Node, Node];
 let locks: Locks;
 /** For the tests in which the servers disagree. */
 let patient: Locks;
+let patientClients: RedisClient;
 let clock: VirtualClock;
 let key: string;
 let made = 0;
@@ -55,7 +63,8 @@ beforeEach(() => {
   key = `order:lock:${String(made++)}`;
   clock = new VirtualClock();
   const clients = nodes.map(({ client }) => client);
-  patient = createLocks(patientQuorum(clients, clock), { ttlMs: 10_000 });
+  patientClients = patientQuorum(clients, clock);
+  patient = createLocks(patientClients, { ttlMs: 10_000 });
 });
 afterEach(() => {
   for (const { proxy } of nodes) proxy.flow();
@@ -139,6 +148,67 @@ test('a lease that most servers have lost is lost at the next renewal', async ()
   await clock.advance(3_000);
   await until('the loss is heard', () => lease.signal.aborted);
   expect(lease.signal.reason).toMatchObject({ code: 'LOCKPROOF_LOST', reason: 'expired' });
+});
+
+/** Outlasts every test, so that only a release can free a key. */
+const LONG_TTL_MS = 1_800_000;
+
+test.each<[string, (lease: LockLease) => Promise<unknown>]>([
+  ['a renewal', (lease) => lease.renew()],
+  ['a renewal by token', ({ token }) => renewLease(patientClients, key, token, LONG_TTL_MS)],
+  ['an exact renewal', ({ token }) => renewLease(patientClients, key, token, LONG_TTL_MS, { exact: true })],
+  ['a resume', ({ token }) => patient.resume(key, token)],
+  ['a resume that rotates', ({ token }) => patient.resume(key, token, { rotate: true })],
+])(
+  '%s that finds a loss frees the server that still has the token, and spares the next holder',
+  async (_, extend) => {
+    const lease = await patient.acquire(key, { ttlMs: LONG_TTL_MS });
+    await untilAllHave(lease);
+    await Promise.all(nodes.slice(1).map(({ direct }) => direct.set(key, 'next')));
+    expect(await extend(lease)).toBeFalsy();
+    await until('the first is free', async () => (await nodes[0].direct.get(key)) === null);
+    await untilCaughtUp();
+    expect(await stored()).toEqual([null, 'next', 'next']);
+    expect(await lease.release()).toEqual({ released: false, reason: 'taken' });
+  },
+);
+
+test('a key that was restored during a release by another program is freed, also on a slow server', async () => {
+  const lease = await patient.acquire(key, { ttlMs: LONG_TTL_MS });
+  await untilAllHave(lease);
+  await nodes[0].direct.del(key);
+  await lease.renew();
+  await untilAllHave(lease);
+  // The vote that checks the restore has to end first, or it would find the loss itself.
+  await nodes[0].client.ping();
+  await untilCaughtUp();
+  await Promise.all(nodes.slice(1).map(({ direct }) => direct.del(key)));
+  nodes[0].proxy.silence();
+  expect(await lease.renew()).toBe(false);
+  expect(await lease.release()).toEqual({ released: false, reason: 'absent' });
+  nodes[0].proxy.flow();
+  await untilCaughtUp();
+  expect(await stored()).toEqual([null, null, null]);
+});
+
+test('a lease that has lost one of its keys keeps the other until its release', async () => {
+  const lease = await patient.acquire([key, `${key}:lost`], { ttlMs: LONG_TTL_MS });
+  await untilAllHave(lease);
+  await Promise.all(nodes.slice(1).map(({ direct }) => direct.del(`${key}:lost`)));
+  expect(await lease.renew()).toBe(false);
+  expect(await patient.tryAcquire(key)).toBeNull();
+  await lease.release();
+  await untilCaughtUp();
+  expect(await nodes[0].direct.exists(lease.keys)).toBe(0);
+});
+
+test('a failed renewal spares the next lock of an application that reuses its token', async () => {
+  const renewal = renewLease(patientClients, key, 'host-1', LONG_TTL_MS);
+  await Promise.all(nodes.map(({ client }) => client.set(key, 'host-1', 'PX', LONG_TTL_MS, 'NX')));
+  expect(await renewal).toBe(false);
+  await clock.advance(1_000);
+  await untilCaughtUp();
+  expect(await stored()).toEqual(['host-1', 'host-1', 'host-1']);
 });
 
 test('a lease outlives a restart of one server after the other, each of which comes back empty', async () => {

@@ -5,6 +5,7 @@ import { ACQUIRE, RENEW, ROTATE, SET_TTL } from '../scripts/index.js';
 import { parseInteger } from '../scripts/replies.js';
 import { runScript, runWithFallback } from '../scripts/run.js';
 import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
+import { PACKAGE_MARK } from '../token.js';
 import { storeQuorumFence } from './acquire.js';
 import { releaseOrphan } from './release.js';
 
@@ -14,6 +15,16 @@ function parseRenewal(reply: unknown): RenewalResult {
   const status = parseInteger(reply);
   if (status > 0) return 'renewed';
   return status === 0 ? 'taken' : 'expired';
+}
+
+/**
+ * Frees the minority of a quorum that still has a lost lock, because the command that found the loss has extended it there.
+ * Two cases are left to the holder's release: with several keys, the others may still protect its work, and with the application's
+ * own token, a later acquire may have stored the same one.
+ */
+function releaseMinority(owned: OwnedLock): void {
+  const { redis, locks, token } = owned;
+  if ('nodes' in redis && locks.length === 1 && token.endsWith(PACKAGE_MARK)) releaseOrphan(owned);
 }
 
 /** Extends a lock. Rejects if the result is unknown. */
@@ -31,7 +42,7 @@ export async function sendRenew(
 }
 
 /** Restores the lock on a member that lost it once the majority has confirmed, so that a rolling restart ends no lease. */
-function renewOnQuorum(
+async function renewOnQuorum(
   quorum: QuorumAdapter,
   owned: OwnedLock,
   args: readonly string[],
@@ -50,12 +61,17 @@ function renewOnQuorum(
     if (parseInteger(await runScript({ redis: quorum, locks }, RENEW, [token, '0'])) <= 0)
       releaseOrphan(owned);
   };
-  return vote;
+  const status = await vote;
+  if (status <= 0 && isWanted()) releaseMinority(owned);
+  return status;
 }
 
-export async function sendSetTtl({ redis, locks, token }: OwnedLock, ttlMs: number): Promise<RenewalResult> {
+export async function sendSetTtl(owned: OwnedLock, ttlMs: number): Promise<RenewalResult> {
+  const { redis, locks, token } = owned;
   const command = runScript({ redis, locks }, SET_TTL, [token, String(ttlMs)], 'text');
-  return parseRenewal(await withTimeout(redis.clock, command, COMMAND_TIMEOUT_MS));
+  const result = parseRenewal(await withTimeout(redis.clock, command, COMMAND_TIMEOUT_MS));
+  if (result !== 'renewed') releaseMinority(owned);
+  return result;
 }
 
 /**
@@ -73,5 +89,8 @@ export async function sendResume(
   const fence = parseInteger(
     await runWithFallback({ redis, locks, fences }, script, [token, String(ttlMs), previousToken]),
   );
-  return fence > 0 && (await storeQuorumFence(owned, fence)) ? fence : null;
+  if (fence > 0 && (await storeQuorumFence(owned, fence))) return fence;
+  // The caller releases a rotated token, on one server too.
+  if (script === RENEW) releaseMinority(owned);
+  return null;
 }
