@@ -21,9 +21,17 @@ export async function lead(
     try {
       await locks.withLock(key, { waitMs: Infinity }, async (lease) => {
         console.log('this replica leads');
-        const schedule = new Cron(pattern, { protect: true, catch: console.error }, () => work(lease));
+        let running = Promise.resolve();
+        const schedule = new Cron(pattern, { protect: true, catch: console.error }, async () => {
+          // After a pause of the process, an overdue tick can fire before the lease's own timer. The next leader may have run it.
+          if (lease.signal.aborted) return;
+          running = work(lease);
+          await running;
+        });
         await aborted(lease.signal);
         schedule.stop();
+        // Returning releases the lock, so the work has to end first. The schedule has logged its error.
+        await Promise.allSettled([running]);
       });
     } catch (error) {
       if (error instanceof LockError && error.code === 'LOCKPROOF_CLOSED') return;
