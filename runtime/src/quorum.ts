@@ -94,7 +94,8 @@ export function collectReplies<Reply, Result>(
         return;
       }
       if (finished >= majority || nodes.length - skipped.length - errors.length < majority) askSkipped(true);
-      if (finished >= majority)
+      // A failed member casts no vote, so the others get the whole timeout to form a majority.
+      if (replies.length >= majority)
         grace ??= clock.startTimer(clock.now() - start + GRACE_MS, settle, { awaited: true });
     };
     const ask = (node: ClientAdapter): void => {

@@ -129,6 +129,19 @@ test.each([
   expect(lease !== null).toBe(counts);
 });
 
+test('while one server is down, a vote waits for the slower of the other two', async () => {
+  const [near, far, { server }] = nodes;
+  const down = new Redis(server.url, { lazyConnect: true });
+  down.disconnect();
+  far.proxy.silence();
+  const quorum = createLocks(patientQuorum([near.client, far.client, down], clock));
+  const outcome = quorum.acquire(key, { ttlMs: 10_000 }).catch((error: unknown) => error);
+  await near.client.ping();
+  await clock.advance(500);
+  far.proxy.flow();
+  expect(await outcome).toHaveProperty('held', true);
+});
+
 test('without a majority the acquire fails, and the error says why', async () => {
   for (const { proxy } of nodes.slice(1)) proxy.silence();
   await expect(locks.acquire(key, { waitMs: 100 })).rejects.toThrow(LockUnavailableError);
