@@ -1,5 +1,6 @@
 /** The pipeline: prescan, explore paths, classify the keys on them, check each lock under injected faults. */
 import { checkPaths } from './check-paths.js';
+import type { Observer } from './checkers/result/collector.js';
 import type { AnalysisResult } from './checkers/result/findings.js';
 import { createContext } from './explore/execute.js';
 import { findGaps } from './explore/gaps.js';
@@ -34,12 +35,13 @@ export function analyze(
   program: Program,
   host: Host = STANDALONE_HOST,
   earlier?: AnalysisResult,
+  observer?: Observer,
 ): AnalysisResult {
   if (isLockFree(program, host)) return EMPTY_RESULT;
   const context = createContext(program, host, earlier?.traces[0]?.context);
   const paths = explore(context);
   const skips = new Set<Defect>(defectsWith('followUp').filter((defect) => host.isUnreported?.(defect)));
-  const result = checkPaths(context, paths, { known: new Set(), skips });
+  const result = checkPaths(context, paths, { known: new Set(), skips }, observer);
   const gaps = findGaps(context);
   forgetReplays(context, result);
   return { ...result, gaps };

@@ -5,7 +5,7 @@ import { checkOrdering, findOtherPaths } from './checkers/every-path.js';
 import { checkCallerOfClosed, runCheckers } from './checkers/index.js';
 import { decideLifetimes } from './checkers/lifetime/index.js';
 import { checkOwnReleases } from './checkers/releases/own-release.js';
-import { FindingCollector } from './checkers/result/collector.js';
+import { FindingCollector, type Observer } from './checkers/result/collector.js';
 import type { AnalysisResult } from './checkers/result/findings.js';
 import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/result/summary.js';
 import { checkTwoRequests } from './checkers/spares-successor/two-requests/index.js';
@@ -26,10 +26,11 @@ export function checkPaths(
   context: AnalysisContext,
   paths: Paths,
   { known, skips }: Assumptions,
+  observer?: Observer,
 ): AnalysisResult {
   const keys = classifyKeys(context, paths, known);
   const lifeOf = decideLifetimes(keys);
-  const collector = new FindingCollector(context.program, skips, lifeOf);
+  const collector = new FindingCollector(context.program, skips, lifeOf, observer);
   const ownRuns = findOwnRuns(keys.filter(isLock));
   for (const key of keys.filter(isLock))
     withLockBudget(context, key.keyState, () => {
@@ -42,6 +43,7 @@ export function checkPaths(
   const reported = checkEveryPath(keys, collector);
   const violated = monitorLocks(allKeys, collector);
   const locks = describeLocks([...allKeys.filter(isLock), ...reported, ...violated], lifeOf);
+  observer?.onKeys([...allKeys, ...reported, ...violated], lifeOf);
 
   return {
     findings: collector.findings(locks),

@@ -14,6 +14,8 @@ export interface Evidence {
 }
 
 export interface Classification {
+  /** The row of the table that has decided, or the function that overrules it. Absent if the budget was spent first. */
+  readonly row?: string;
   readonly verdict: Verdict;
   /** The deciding reason comes first. */
   readonly evidence: readonly Evidence[];

@@ -123,7 +123,9 @@ function deferToCallers(key: ClassifiedKey, all: readonly ClassifiedKey[]): Clas
   const isMarker = callers.every(
     ({ verdict, evidence }) => verdict === 'notALock' && evidence[0]?.name === 'releasedOnlyOnFailure',
   );
-  return isMarker && callers[0] ? { ...key, verdict: 'notALock', evidence: callers[0].evidence } : key;
+  return isMarker && callers[0]
+    ? { ...key, row: 'deferToCallers', verdict: 'notALock', evidence: callers[0].evidence }
+    : key;
 }
 
 function classifyReleaseOnly(

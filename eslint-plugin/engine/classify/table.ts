@@ -88,122 +88,186 @@ import {
   isReleasedAfterWork,
 } from './success-path.js';
 
-type Row = readonly [verdict: Verdict, name: EvidenceName, applies: (facts: Facts) => boolean];
+/** Users see the evidence, which several rows may share. The row's own name is for `explain-lock`. */
+type Ruling = readonly [row: string, verdict: Verdict, evidence: EvidenceName];
+type Row = readonly [...Ruling, applies: (facts: Facts) => boolean];
 
 interface RowGroup {
   readonly rows: readonly Row[];
-  readonly otherwise: readonly [Verdict, EvidenceName];
+  readonly otherwise: Ruling;
 }
 
 const DECLARED: readonly Row[] = [
   [
+    'commentDenies',
     'notALock',
     'annotatedNotALock',
     (f) => annotationOf(f.keyState.acquire, f.baselineTrace) === 'not-a-lock',
   ],
-  ['confirmed', 'annotatedLock', (f) => annotationOf(f.keyState.acquire, f.baselineTrace) === 'lock'],
-  ['notALock', 'ignoredKey', (f) => matchesSetting(f.keyState.key, 'ignoreKeys', f.baselineTrace)],
-  ['confirmed', 'configuredKey', (f) => matchesSetting(f.keyState.key, 'lockKeys', f.baselineTrace)],
+  [
+    'commentConfirms',
+    'confirmed',
+    'annotatedLock',
+    (f) => annotationOf(f.keyState.acquire, f.baselineTrace) === 'lock',
+  ],
+  [
+    'settingDenies',
+    'notALock',
+    'ignoredKey',
+    (f) => matchesSetting(f.keyState.key, 'ignoreKeys', f.baselineTrace),
+  ],
+  [
+    'settingConfirms',
+    'confirmed',
+    'configuredKey',
+    (f) => matchesSetting(f.keyState.key, 'lockKeys', f.baselineTrace),
+  ],
 ];
 
 /** Shared by all keys that are set and then deleted or renewed. */
 const PAIRED: readonly Row[] = [
-  ['confirmed', 'lockLibrary', (f) => f.keyState.acquire.library !== null],
-  ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
-  ['confirmed', 'confirmedByCaller', isConfirmedByCaller],
-  ['undecided', 'comparedWithoutNx', isComparedWithoutNx],
-  ['notALock', 'unconditionalWrite', (f) => !mayBeLock(f.baselineTrace, f.keyState)],
-  ['notALock', 'privateKey', isScratchKey],
-  ['notALock', 'counter', isCounter],
-  ['notALock', 'storesData', isInitialValue],
-  ['notALock', 'storesData', isTimedRecord],
-  ['notALock', 'storesData', isFirstTimestamp],
-  ['confirmed', 'ownerCompared', isOwnedByRequest],
-  ['confirmed', 'ownerCompared', isOwnedClaim],
-  ['confirmed', 'releasedByHolder', isShortClaim],
-  ['notALock', 'replacedByResult', isReplacedByResult],
-  ['likely', 'unclearDelete', isResetWithState],
-  ['confirmed', 'releasedAfterWork', isCriticalSection],
-  ['notALock', 'writtenUnderLock', isWrittenUnderLock],
-  ['confirmed', 'releasedAfterWork', isFlagAroundWork],
-  ['confirmed', 'releasedAfterWork', isScopedCheckThenSet],
-  ['confirmed', 'ownerCompared', (f) => f.mutations.some(isCompareAndDelete) && isOwnedHold(f)],
-  ['notALock', 'excludesNoRequest', ignoresContention],
-  ['notALock', 'storesData', isCacheFill],
-  ['notALock', 'storesData', (f) => isDocument(f) || isStateFlag(f)],
-  ['notALock', 'releasedOnlyOnFailure', isUndoneInCatch],
+  ['library', 'confirmed', 'lockLibrary', (f) => f.keyState.acquire.library !== null],
+  ['knownPair', 'confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
+  ['callerConfirms', 'confirmed', 'confirmedByCaller', isConfirmedByCaller],
+  ['comparedPlainSet', 'undecided', 'comparedWithoutNx', isComparedWithoutNx],
+  ['noCandidate', 'notALock', 'unconditionalWrite', (f) => !mayBeLock(f.baselineTrace, f.keyState)],
+  ['scratchKey', 'notALock', 'privateKey', isScratchKey],
+  ['counter', 'notALock', 'counter', isCounter],
+  ['initialValue', 'notALock', 'storesData', isInitialValue],
+  ['timedRecord', 'notALock', 'storesData', isTimedRecord],
+  ['firstTimestamp', 'notALock', 'storesData', isFirstTimestamp],
+  ['ownedByRequest', 'confirmed', 'ownerCompared', isOwnedByRequest],
+  ['ownedClaim', 'confirmed', 'ownerCompared', isOwnedClaim],
+  ['shortClaim', 'confirmed', 'releasedByHolder', isShortClaim],
+  ['replacedByResult', 'notALock', 'replacedByResult', isReplacedByResult],
+  ['resetWithState', 'likely', 'unclearDelete', isResetWithState],
+  ['criticalSection', 'confirmed', 'releasedAfterWork', isCriticalSection],
+  ['writtenUnderLock', 'notALock', 'writtenUnderLock', isWrittenUnderLock],
+  ['flagAroundWork', 'confirmed', 'releasedAfterWork', isFlagAroundWork],
+  ['scopedCheckThenSet', 'confirmed', 'releasedAfterWork', isScopedCheckThenSet],
+  [
+    'comparedHold',
+    'confirmed',
+    'ownerCompared',
+    (f) => f.mutations.some(isCompareAndDelete) && isOwnedHold(f),
+  ],
+  ['ignoredContention', 'notALock', 'excludesNoRequest', ignoresContention],
+  ['cacheFill', 'notALock', 'storesData', isCacheFill],
+  ['documentOrState', 'notALock', 'storesData', (f) => isDocument(f) || isStateFlag(f)],
+  ['undoneInCatch', 'notALock', 'releasedOnlyOnFailure', isUndoneInCatch],
 ];
 
 /** A conditional acquire that the same request deletes or renews, though not plainly after successful work. */
 const ONE_REQUEST: RowGroup = {
   rows: [
     ...PAIRED,
-    ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
-    ['confirmed', 'renewedDuringWork', (f) => f.mutations.some(isHeartbeat) && !f.names.markerKey],
-    ['confirmed', 'releasedAfterWork', (f) => isCutShortAfterWork(f) && f.contended.skipsWork],
-    ['notALock', 'markerName', isKeptAsMarker],
-    ['undecided', 'unclearDelete', isDeletedOnlyByFailureHandler],
-    ['confirmed', 'releasedByHolder', (f) => f.names.busyKey && isDeletedInFinally(f)],
-    ['confirmed', 'releasedByHolder', isNamedAndReleased],
-    ['likely', 'keptOnSuccess', (f) => f.names.lock],
-    ['notALock', 'releasedOnlyOnFailure', (f) => isKeptAfterWork(f) && !f.contended.replyEscapes],
-    ['confirmed', 'releasedByHolder', (f) => noticesContention(f) && !hasOnlyFailingPaths(f)],
-    ['notALock', 'markerName', (f) => f.names.marker],
+    ['requestCompares', 'confirmed', 'ownerCompared', (f) => f.comparesOwner],
+    [
+      'heartbeat',
+      'confirmed',
+      'renewedDuringWork',
+      (f) => f.mutations.some(isHeartbeat) && !f.names.markerKey,
+    ],
+    ['cutShort', 'confirmed', 'releasedAfterWork', (f) => isCutShortAfterWork(f) && f.contended.skipsWork],
+    ['keptMarker', 'notALock', 'markerName', isKeptAsMarker],
+    ['deletedOnFailure', 'undecided', 'unclearDelete', isDeletedOnlyByFailureHandler],
+    ['busyInFinally', 'confirmed', 'releasedByHolder', (f) => f.names.busyKey && isDeletedInFinally(f)],
+    ['namedAndReleased', 'confirmed', 'releasedByHolder', isNamedAndReleased],
+    ['namedButKept', 'likely', 'keptOnSuccess', (f) => f.names.lock],
+    [
+      'keptAfterWork',
+      'notALock',
+      'releasedOnlyOnFailure',
+      (f) => isKeptAfterWork(f) && !f.contended.replyEscapes,
+    ],
+    [
+      'noticedContention',
+      'confirmed',
+      'releasedByHolder',
+      (f) => noticesContention(f) && !hasOnlyFailingPaths(f),
+    ],
+    ['requestMarker', 'notALock', 'markerName', (f) => f.names.marker],
   ],
-  otherwise: ['undecided', 'unclearDelete'],
+  otherwise: ['otherRequest', 'undecided', 'unclearDelete'],
 };
 
 /** A conditional acquire that another function deletes or renews. The work between them is not visible. */
 const TWO_FUNCTIONS: RowGroup = {
   rows: [
     ...PAIRED,
-    ['confirmed', 'ownerCompared', (f) => releasesWithToken(f) && !isOneTimeCode(f)],
-    ['notALock', 'markerName', isNamedAsMarker],
-    ['notALock', 'deliberateRelease', (f) => hasOnlyDeliberateDeletes(f) && !isOwnedHold(f)],
-    ['notALock', 'excludesNoRequest', isLockout],
-    ['confirmed', 'ownerCompared', (f) => f.comparesOwner && (f.names.acquire || f.names.lock)],
-    ['confirmed', 'pairedRelease', (f) => f.names.release && (f.names.acquire || f.names.lock)],
-    ['notALock', 'storesData', (f) => !f.names.release && !f.comparesOwner && isValueUsed(f)],
-    ['notALock', 'markerName', (f) => f.names.marker],
-    ['confirmed', 'pairedRelease', (f) => f.names.lock],
-    ['confirmed', 'ownerCompared', isOwnedHold],
-    ['notALock', 'oneTimeCode', isOneTimeCode],
-    ['notALock', 'excludesNoRequest', (f) => !f.names.release && !rejectsCompetitor(f.contended)],
-    ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
-    ['notALock', 'releasedOnlyOnFailure', (f) => f.names.failure],
-    ['notALock', 'counter', (f) => f.creation === 'increment'],
-    ['likely', 'pairedRelease', isFlagByValueAlone],
-    ['confirmed', 'pairedRelease', isBusyFlag],
+    ['tokenRelease', 'confirmed', 'ownerCompared', (f) => releasesWithToken(f) && !isOneTimeCode(f)],
+    ['namedMarker', 'notALock', 'markerName', isNamedAsMarker],
+    ['forcedOnly', 'notALock', 'deliberateRelease', (f) => hasOnlyDeliberateDeletes(f) && !isOwnedHold(f)],
+    ['lockout', 'notALock', 'excludesNoRequest', isLockout],
+    [
+      'namedComparison',
+      'confirmed',
+      'ownerCompared',
+      (f) => f.comparesOwner && (f.names.acquire || f.names.lock),
+    ],
+    ['namedPair', 'confirmed', 'pairedRelease', (f) => f.names.release && (f.names.acquire || f.names.lock)],
+    ['usedValue', 'notALock', 'storesData', (f) => !f.names.release && !f.comparesOwner && isValueUsed(f)],
+    ['pairMarker', 'notALock', 'markerName', (f) => f.names.marker],
+    ['namedLock', 'confirmed', 'pairedRelease', (f) => f.names.lock],
+    ['ownedHold', 'confirmed', 'ownerCompared', isOwnedHold],
+    ['oneTimeCode', 'notALock', 'oneTimeCode', isOneTimeCode],
+    [
+      'noRejection',
+      'notALock',
+      'excludesNoRequest',
+      (f) => !f.names.release && !rejectsCompetitor(f.contended),
+    ],
+    ['pairCompares', 'confirmed', 'ownerCompared', (f) => f.comparesOwner],
+    ['namedFailure', 'notALock', 'releasedOnlyOnFailure', (f) => f.names.failure],
+    ['incrementedPair', 'notALock', 'counter', (f) => f.creation === 'increment'],
+    ['flagByValue', 'likely', 'pairedRelease', isFlagByValueAlone],
+    ['busyFlag', 'confirmed', 'pairedRelease', isBusyFlag],
   ],
-  otherwise: ['undecided', 'unclearDelete'],
+  otherwise: ['otherPair', 'undecided', 'unclearDelete'],
 };
 
 /** A plain SET, which is usually a cache. */
 const WITHOUT_NX: RowGroup = {
   rows: [
-    ['notALock', 'storesData', isLastingHash],
+    ['plainHash', 'notALock', 'storesData', isLastingHash],
     ...PAIRED,
-    ['confirmed', 'brokenAcquire', isReleasedByComparison],
-    ['notALock', 'markerName', (f) => f.names.marker || storesHeartbeat(f.keyState)],
-    ['notALock', 'storesData', (f) => !f.comparesOwner && isValueUsed(f) && !f.contended.changesBehaviour],
-    ['notALock', 'storesData', (f) => !f.names.acquire && isWrittenAfterWork(f)],
+    ['plainComparison', 'confirmed', 'brokenAcquire', isReleasedByComparison],
+    ['plainMarker', 'notALock', 'markerName', (f) => f.names.marker || storesHeartbeat(f.keyState)],
     [
+      'plainUsedValue',
+      'notALock',
+      'storesData',
+      (f) => !f.comparesOwner && isValueUsed(f) && !f.contended.changesBehaviour,
+    ],
+    ['writtenAfterWork', 'notALock', 'storesData', (f) => !f.names.acquire && isWrittenAfterWork(f)],
+    [
+      'plainFlag',
       'confirmed',
       'brokenAcquire',
       (f) => f.names.lockKey && storesFlag(f.keyState) && isReleasedAfterWork(f),
     ],
-    ['notALock', 'unconditionalWrite', isPlainOverwrite],
-    ['confirmed', 'ownerCompared', (f) => f.inOneRequest && isToken(f.keyState.value) && f.comparesOwner],
-    ['confirmed', 'renewedDuringWork', (f) => backsOff(f) && f.mutations.some(isHeartbeat)],
-    ['confirmed', 'brokenAcquire', (f) => f.names.lock && isReleasedAfterWork(f)],
-    ['likely', 'nonAtomicAcquire', resemblesCriticalSection],
-    ['notALock', 'deliberateRelease', (f) => hasOnlyDeliberateDeletes(f) || isForAnotherKey(f)],
-    ['confirmed', 'brokenAcquire', isRefusableLockFunction],
-    ['likely', 'nonAtomicAcquire', isNamedAsAcquire],
-    ['likely', 'nonAtomicAcquire', recordsHolder],
-    ['undecided', 'unclearDelete', (f) => f.deletes && isCheckedFlag(f)],
+    ['overwrite', 'notALock', 'unconditionalWrite', isPlainOverwrite],
+    [
+      'plainToken',
+      'confirmed',
+      'ownerCompared',
+      (f) => f.inOneRequest && isToken(f.keyState.value) && f.comparesOwner,
+    ],
+    ['plainHeartbeat', 'confirmed', 'renewedDuringWork', (f) => backsOff(f) && f.mutations.some(isHeartbeat)],
+    ['plainNamedLock', 'confirmed', 'brokenAcquire', (f) => f.names.lock && isReleasedAfterWork(f)],
+    ['sectionLookAlike', 'likely', 'nonAtomicAcquire', resemblesCriticalSection],
+    [
+      'plainForcedOnly',
+      'notALock',
+      'deliberateRelease',
+      (f) => hasOnlyDeliberateDeletes(f) || isForAnotherKey(f),
+    ],
+    ['refusableFunction', 'confirmed', 'brokenAcquire', isRefusableLockFunction],
+    ['namedAcquire', 'likely', 'nonAtomicAcquire', isNamedAsAcquire],
+    ['recordedHolder', 'likely', 'nonAtomicAcquire', recordsHolder],
+    ['checkedFlag', 'undecided', 'unclearDelete', (f) => f.deletes && isCheckedFlag(f)],
   ],
-  otherwise: ['notALock', 'storesData'],
+  otherwise: ['otherPlainSet', 'notALock', 'storesData'],
 };
 
 const hasSignOfRelease = (facts: Facts): boolean =>
@@ -214,46 +278,57 @@ const hasSignOfRelease = (facts: Facts): boolean =>
 /** A key that this file sets, and neither deletes nor renews. */
 const ACQUIRE_ONLY: RowGroup = {
   rows: [
-    ['notALock', 'storesData', isLastingHash],
-    ['confirmed', 'excludesCompetitor', guardsWorkWithoutNx],
-    ['likely', 'nonAtomicAcquire', isCheckThenSetLock],
-    ['undecided', 'noReleaseFound', isCheckThenSetFlag],
-    ['notALock', 'unconditionalWrite', (f) => f.creation === 'write'],
-    ['notALock', 'counter', (f) => f.creation === 'increment' && !hasLockingCaller(f)],
-    ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
-    ['confirmed', 'lockLibrary', (f) => ![null, OPAQUE_WRAPPER].includes(f.keyState.acquire.library)],
-    ['notALock', 'storesData', isInitialValue],
-    ['confirmed', 'excludesCompetitor', isFaultyWithoutRelease],
-    ['confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
-    ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
-    ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
+    ['loneHash', 'notALock', 'storesData', isLastingHash],
+    ['plainGuard', 'confirmed', 'excludesCompetitor', guardsWorkWithoutNx],
+    ['checkThenSetLock', 'likely', 'nonAtomicAcquire', isCheckThenSetLock],
+    ['checkThenSetFlag', 'undecided', 'noReleaseFound', isCheckThenSetFlag],
+    ['loneWrite', 'notALock', 'unconditionalWrite', (f) => f.creation === 'write'],
+    ['loneIncrement', 'notALock', 'counter', (f) => f.creation === 'increment' && !hasLockingCaller(f)],
+    ['knownAcquire', 'confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
     [
+      'libraryAcquire',
+      'confirmed',
+      'lockLibrary',
+      (f) => ![null, OPAQUE_WRAPPER].includes(f.keyState.acquire.library),
+    ],
+    ['loneInitialValue', 'notALock', 'storesData', isInitialValue],
+    ['faultyAcquire', 'confirmed', 'excludesCompetitor', isFaultyWithoutRelease],
+    ['ignoredAcquire', 'confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
+    [
+      'setNxWrapper',
+      'confirmed',
+      'conditionalAcquire',
+      (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState),
+    ],
+    ['loneMarker', 'notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
+    [
+      'idleRelease',
       'confirmed',
       'ownerCompared',
       (f) =>
         (isHold(f.keyState) || (f.names.lockKey && containsFreshRandom(f.keyState.value))) &&
         hasIdleRelease(f),
     ],
-    ['undecided', 'noReleaseFound', hasSignOfRelease],
-    ['notALock', 'leftToExpire', isCooldownThroughHelper],
-    ['likely', 'excludesCompetitor', worksWhenRedisFails],
-    ['undecided', 'noReleaseFound', hasAnySignOfLock],
+    ['signOfRelease', 'undecided', 'noReleaseFound', hasSignOfRelease],
+    ['cooldown', 'notALock', 'leftToExpire', isCooldownThroughHelper],
+    ['failsOpen', 'likely', 'excludesCompetitor', worksWhenRedisFails],
+    ['signOfLock', 'undecided', 'noReleaseFound', hasAnySignOfLock],
   ],
-  otherwise: ['notALock', 'leftToExpire'],
+  otherwise: ['otherAcquire', 'notALock', 'leftToExpire'],
 };
 
 /** A key that a function deletes or renews without having set it. */
 const RELEASE_ONLY: RowGroup = {
   rows: [
-    ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock && !isClearedByNonHolder(f)],
-    ['confirmed', 'pairedRelease', (f) => isUnlockFunction(f.baselineTrace, f.traces)],
-    ['confirmed', 'lockLibrary', (f) => f.keyState.acquire.library !== null],
-    ['confirmed', 'ownerCompared', (f) => f.comparesOwner || hasGuardedMutation(f)],
-    ['notALock', 'deliberateRelease', isClearedByNonHolder],
-    ['likely', 'lockName', (f) => f.names.lockKey && isDeletedInFinally(f)],
-    ['notALock', 'leftToExpire', isExpiryOfData],
+    ['knownRelease', 'confirmed', 'sameKeyAsLock', (f) => f.isKnownLock && !isClearedByNonHolder(f)],
+    ['unlockFunction', 'confirmed', 'pairedRelease', (f) => isUnlockFunction(f.baselineTrace, f.traces)],
+    ['libraryRelease', 'confirmed', 'lockLibrary', (f) => f.keyState.acquire.library !== null],
+    ['loneComparison', 'confirmed', 'ownerCompared', (f) => f.comparesOwner || hasGuardedMutation(f)],
+    ['clearedByOther', 'notALock', 'deliberateRelease', isClearedByNonHolder],
+    ['namedInFinally', 'likely', 'lockName', (f) => f.names.lockKey && isDeletedInFinally(f)],
+    ['dataExpiry', 'notALock', 'leftToExpire', isExpiryOfData],
   ],
-  otherwise: ['undecided', 'noAcquireFound'],
+  otherwise: ['otherRelease', 'undecided', 'noAcquireFound'],
 };
 
 function sectionFor({ keyState, mutations, creation, inOneRequest }: Facts): RowGroup {
@@ -287,7 +362,8 @@ const DISPUTABLE: ReadonlySet<EvidenceName> = new Set<EvidenceName>([
 
 export function classify(facts: Facts): Classification {
   const { rows, otherwise } = sectionFor(facts);
-  const [decided, reason] = [...DECLARED, ...rows].find(([, , applies]) => applies(facts)) ?? otherwise;
+  const [row, decided, reason] =
+    [...DECLARED, ...rows].find(([, , , applies]) => applies(facts)) ?? otherwise;
   const verdict = DISPUTABLE.has(reason) && isPresentedAsLock(facts) ? 'undecided' : decided;
   const reasons = new Set([reason]);
   if (verdict !== 'notALock' && facts.creation === 'acquire') reasons.add('conditionalAcquire');
@@ -295,6 +371,7 @@ export function classify(facts: Facts): Classification {
   const { acquire } = facts.keyState;
   const release = facts.mutations.at(-1)?.command ?? acquire;
   return {
+    row,
     verdict,
     evidence: [...reasons].map((name) => ({
       name,

@@ -111,6 +111,7 @@ const isNamedByMistake = ({ keyState, uses }: ClassifiedKey, releases: readonly 
 
 const confirm = (hold: KeyOnPath): ClassifiedKey => ({
   ...hold,
+  row: 'checkOwnReleases',
   verdict: 'confirmed',
   evidence: [{ name: 'conditionalAcquire', site: localSite(hold.keyState.acquire) }],
 });

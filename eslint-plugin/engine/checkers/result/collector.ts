@@ -4,7 +4,7 @@ import type { ClassifiedKey } from '../../classify/index.js';
 import { callStack } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
-import type { BasisName } from '../../knowledge/basis.js';
+import type { Basis, BasisName } from '../../knowledge/basis.js';
 import type { Defect } from '../../knowledge/defects.js';
 import { ONLY_OF_SECTIONS } from '../../knowledge/lifetimes.js';
 import type { KeyOnPath } from '../../lock/key-on-path.js';
@@ -48,6 +48,13 @@ function listExcused({ uses, baselineTrace: { context } }: KeyOnPath): Defect[] 
   return ONLY_OF_SECTIONS.filter((defect) => !isShared || defect !== 'uncheckedRelease');
 }
 
+/** Learns of each decision as it is made. `explain-lock` prints them. */
+export interface Observer {
+  readonly onKeys: (keys: readonly ClassifiedKey[], lifeOf: LifeOf) => void;
+  readonly onReport: (keyState: KeyState, report: Report, guess: Basis | null) => void;
+  readonly onBasis: (keyState: KeyState, basis: Basis) => void;
+}
+
 export class FindingCollector {
   readonly bases: AnalysisResult['bases'][number][] = [];
   readonly sightings: Sighting[] = [];
@@ -55,13 +62,15 @@ export class FindingCollector {
   private readonly program: Program;
   private readonly skips: KeyContext['skips'];
   private readonly lifeOf: LifeOf;
+  private readonly observer: Observer | undefined;
   private readonly reported = new Map<string, Finding>();
   private readonly cleared = new Set<string>();
 
-  constructor(program: Program, skips: KeyContext['skips'], lifeOf: LifeOf) {
+  constructor(program: Program, skips: KeyContext['skips'], lifeOf: LifeOf, observer?: Observer) {
     this.program = program;
     this.skips = skips;
     this.lifeOf = lifeOf;
+    this.observer = observer;
   }
 
   contextFor(key: ClassifiedKey): KeyContext {
@@ -76,6 +85,7 @@ export class FindingCollector {
       report: (report, witness) => {
         const { defect, faultTrace } = report;
         const guess = findGuess(defect, key, { ...(faultTrace && { faulted: faultTrace }), ...witness });
+        this.observer?.onReport(key.keyState, report, guess);
         if (guess) restOn(guess.name, guess.site);
         else this.add(toFinding(report, key, key.verdict));
       },
@@ -87,6 +97,7 @@ export class FindingCollector {
   }
 
   addBasis(name: BasisName, keyState: KeyState, site: Node = localSite(keyState.acquire)): void {
+    this.observer?.onBasis(keyState, { name, site });
     this.bases.push({ name, site, keyState });
   }
 

@@ -1,4 +1,4 @@
-/** Publishes the result of each stage of a fix as plain data. `scripts/explain-fix.ts` prints it. */
+/** Publishes the result of each stage of a fix as plain data. `scripts/explain/fix.ts` prints it. */
 import { channel } from 'node:diagnostics_channel';
 import { locate, textOf } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';

@@ -1,0 +1,41 @@
+/** Analyses a file again, and records each decision of the engine with the functions that have made it. */
+import { analyze, type AnalysisResult, type Basis, type KeyState, type Trace } from 'lockproof-engine';
+import type { OpenFile } from '../../eslint-plugin/dist/project/interfaces.js';
+import type { Life } from '../../eslint-plugin/engine/dist/checkers/lifetime/index.js';
+import type { Observer } from '../../eslint-plugin/engine/dist/checkers/result/collector.js';
+import type { ClassifiedKey } from '../../eslint-plugin/engine/dist/classify/index.js';
+import { printCallers } from './print.js';
+
+interface Decision {
+  readonly keyState: KeyState;
+  readonly by: string;
+}
+
+export interface RecordedReport extends Decision {
+  readonly report: Parameters<Observer['onReport']>[1];
+  /** The guess that has held it back. */
+  readonly guess: Basis | null;
+}
+
+export interface Decisions {
+  readonly result: AnalysisResult;
+  readonly keys: readonly (ClassifiedKey & Life)[];
+  readonly reports: readonly RecordedReport[];
+  readonly bases: readonly (Basis & Decision)[];
+  /** The functions that were the first to ask for each run. */
+  readonly askers: ReadonlyMap<Trace, string>;
+}
+
+export function recordDecisions(file: OpenFile): Decisions {
+  const keys: (ClassifiedKey & Life)[] = [];
+  const reports: RecordedReport[] = [];
+  const bases: (Basis & Decision)[] = [];
+  const askers = new Map<Trace, string>();
+  const host = { ...file.host(), onRun: (trace: Trace) => askers.set(trace, printCallers()) };
+  const result = analyze(file.facts().sourceCode.ast, host, undefined, {
+    onKeys: (all, lifeOf) => keys.push(...all.map((key) => ({ ...key, ...lifeOf(key) }))),
+    onReport: (keyState, report, guess) => reports.push({ keyState, report, guess, by: printCallers() }),
+    onBasis: (keyState, basis) => bases.push({ ...basis, keyState, by: printCallers() }),
+  });
+  return { result, keys, reports, bases, askers };
+}

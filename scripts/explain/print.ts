@@ -1,0 +1,47 @@
+/** Prints places: those in the analysed project, and those in Lockproof that have made a decision. */
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { Node } from 'lockproof-engine/syntax';
+import { locate, textOf } from '../../eslint-plugin/dist/semantic/sources.js';
+import type { Span } from '../../eslint-plugin/dist/support/types.js';
+
+Error.stackTraceLimit = 40;
+
+const MAX_CODE_CHARS = 80;
+
+export function shorten(code: string): string {
+  const line = code.replaceAll(/[\s\p{Cc}]+/gu, ' ');
+  return line.length > MAX_CODE_CHARS ? `${line.slice(0, MAX_CODE_CHARS)}…` : line;
+}
+
+export function printPlace(node: Node): string {
+  const place = locate(node);
+  return place ? `${basename(place.path)}:${place.line}` : 'generated code';
+}
+
+export const printNode = (node: Node): string =>
+  locate(node) ? `${printPlace(node)} \`${shorten(textOf(node))}\`` : printPlace(node);
+
+export const printSpan = ({ path, range }: Span): string =>
+  `${basename(path)}:${readFileSync(path, 'utf8').slice(0, range[0]).split('\n').length}`;
+
+const FRAME = /at (?:\S*?(\w+) (?:\[as \w+\] )?\()?\S*\/eslint-plugin\/(engine\/)?dist\/(\S+)\.js:/g;
+
+/** The modules that only pass a decision on. */
+const PLUMBING = /(?:^|\/)(?:budget|collector|draft|execute|key-on-path|path|memoize|once|reads)$/;
+const MAX_FRAMES = 3;
+
+/** The innermost functions of the plugin on a stack, as `checkExpiry (engine/checkers/ends/expiry.ts) < …`. */
+export function printCallers({ stack = '' }: Error = new Error()): string {
+  const [inPlugin = ''] = /(?:\n(?!.*scripts.explain).*)+/.exec(stack) ?? [];
+  return [...inPlugin.matchAll(FRAME)]
+    .flatMap(([, name, folder = 'src/', file = '']) =>
+      name && !PLUMBING.test(file) ? `${name} (${folder}${file}.ts)` : [],
+    )
+    .slice(0, MAX_FRAMES)
+    .join(' < ');
+}
+
+/** A heading above its indented lines; nothing if there are none. */
+export const printBlock = (heading: string, lines: readonly string[]): string[] =>
+  lines.length > 0 ? [heading, ...lines.map((line) => `  ${line}`)] : [];
