@@ -8,8 +8,6 @@ interface Benchmark {
   readonly file: string;
   /** True if it compares with other packages, which are kept out of the workspace. */
   readonly needsRivals?: boolean;
-  /** True if it measures the build as it is, as CI has just made one. */
-  readonly skipsBuild?: boolean;
 }
 
 const BENCHMARKS = new Map<string, Benchmark>([
@@ -20,7 +18,7 @@ const BENCHMARKS = new Map<string, Benchmark>([
   ['work:gate', { file: 'work-gate.ts' }],
   ['lint', { file: 'lint-large.ts' }],
   ['lint:peers', { file: 'lint.mjs', needsRivals: true }],
-  ['lint:gate', { file: 'gate.mjs', skipsBuild: true }],
+  ['lint:gate', { file: 'gate.mjs' }],
   ['locks', { file: 'locks.mjs' }],
   ['editor', { file: 'editor.mjs' }],
   ['editor:soak', { file: 'editor-soak.ts' }],
@@ -40,8 +38,8 @@ if (!benchmark) {
   process.exit(2);
 }
 
-const { file, needsRivals, skipsBuild } = benchmark;
-if (!skipsBuild) await npm(root, 'run', 'build');
+const { file, needsRivals } = benchmark;
+await npm(root, 'run', 'build');
 if (needsRivals) await npm(root, 'install', '--prefix', 'test/bench', '--omit=peer', '--no-package-lock');
 const loader = file.endsWith('.ts') ? ['--import', 'tsx'] : [];
 const { status } = spawnSync(process.execPath, [...loader, join('test/bench', file), ...args], {
