@@ -1,5 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
+import { recordRuns } from './test/support/run-recorder.js';
+import { Sequencer } from './test/support/sequencer.js';
 import { V8_FLAGS } from './test/support/v8-flags.js';
 
 /**
@@ -15,10 +17,15 @@ const ALONE = [
   'test/runtime/{contexts,contract,end-of-lease,failover-client,keep-lease,keep-lease-orders,lease,reentrancy,released.long,token-calls}.test.ts',
   'test/runtime/cli/ttl.test.ts',
   'test/runtime/waiting/beside-others.long.test.ts',
+  // These work mostly in child processes, so they gain little from a shared worker. They use the cores while the runtime's files wait.
+  'test/{init-from-clone,readme}.test.ts',
+  'test/eslint-plugin/project/command-line.test.ts',
+  'test/extension/{fix-many,install-runtime,planning}.test.ts',
+  'test/runtime/cli/configured-baseline.test.ts',
 ];
 /** The slowest files, which run only with `LONG=1` or `FULL=1`. */
 const LONG = 'test/**/*.long.test.ts';
-/** `npm test` runs every fourth golden case. Vitest by itself runs all, so that `-t` finds any of them. */
+/** `npm test` runs a quarter of the golden cases. Vitest by itself runs all, so that `-t` finds any of them. */
 const BEYOND_SAMPLE = ['test/eslint-plugin/fixes/golden/part-[2-4].test.ts'];
 /** Folders with a configuration of their own. */
 const ELSEWHERE = ['test/{e2e,full}/**'];
@@ -33,10 +40,12 @@ const exclude = [
 ];
 
 export default defineConfig({
+  plugins: [recordRuns],
   test: {
     // Many tests mostly wait for a server.
     maxWorkers: 2 * availableParallelism(),
     maxConcurrency: 12,
+    sequence: { sequencer: Sequencer },
     // Tests lose leases on purpose. Listeners still receive these warnings.
     execArgv: ['--disable-warning=LockproofWarning', ...V8_FLAGS],
     // Node loads the built packages itself, as it does for users. Vite would transform them for each worker.

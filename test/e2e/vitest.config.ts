@@ -1,4 +1,5 @@
 import { configDefaults, defineConfig } from 'vitest/config';
+import { recordRuns } from '../support/run-recorder.js';
 import { STEP_TIMEOUT_MS } from './workbench/poll.js';
 
 /** Slow files that run only with `FULL=1`. */
@@ -14,6 +15,7 @@ const LATER = [
 ];
 
 export default defineConfig({
+  plugins: [recordRuns],
   test: {
     root: import.meta.dirname,
     include: ['**/*.test.ts'],

@@ -1,7 +1,9 @@
 import { defineConfig } from 'vitest/config';
+import { recordRuns } from '../support/run-recorder.js';
 
 /** What needs the registry, or more time than a change should wait for. */
 export default defineConfig({
+  plugins: [recordRuns],
   test: {
     root: import.meta.dirname,
     include: ['**/*.test.ts'],
