@@ -50,9 +50,13 @@ function readLeaseCall(call: CallExpression): RedisCommand | null {
   const exported = exportedName(call.callee);
   const op = exported === null ? LEASE_METHODS.get(calleeName(call) ?? '') : EXPORTS.get(exported);
   const [lease, given] = exported === null ? [calledOn(call)] : call.arguments;
-  const key = op && lease && (given ?? keyOfLease(lease));
+  const key = op && lease && (findGivenClient(call) ? given : keyOfLease(lease));
   return key ? createCommand(op, call, [key]) : null;
 }
+
+/** The client of `releaseLease(redis, key, token)` and its like. A call with only a lease and options names none. */
+export const findGivenClient = ({ callee, arguments: args }: CallExpression): Node | undefined =>
+  args.length > 2 && EXPORTS.has(exportedName(callee) ?? '') ? args[0] : undefined;
 
 export const isTrackLeaseCall = (node: Node): boolean =>
   node.type === 'CallExpression' && exportedName(node.callee) === 'trackLease';

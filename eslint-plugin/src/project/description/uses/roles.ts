@@ -4,6 +4,8 @@ import { calledOn, functionOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { batchOf, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { fallbackOf } from '../../../semantic/redis/optional-token.js';
+import { findGivenClient } from '../../../semantic/redis/runtime-calls.js';
+import { groupBy } from '../../../support/groups.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { activationOf } from '../../../semantic/syntax/functions.js';
 import {
@@ -18,7 +20,7 @@ import {
 import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
 import { isConcatenation, logCallAround } from '../../../semantic/flow/trace.js';
 import { textOf } from '../../../semantic/sources.js';
-import { parsesValue } from './generic-wrappers.js';
+import { liftOperand, parsesValue } from './generic-wrappers.js';
 import type { JavaScriptUse } from './index.js';
 import { deletesBlindly, holeName, outlineScript } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
@@ -250,12 +252,19 @@ export function refineRole(use: JavaScriptUse, all: readonly JavaScriptUse[]): J
 
 /** A function that acquires and releases on one client, and also deletes on another, may talk to two servers. */
 function isOnSecondClient(release: JavaScriptUse, all: readonly JavaScriptUse[]): boolean {
-  const clientOf = ({ call }: JavaScriptUse): string => {
-    const sender = batchOf(calledOn(call)) ?? call;
-    return textOf(calledOn(sender) ?? sender.callee);
-  };
   const others = all.filter(
-    (use) => functionOf(use.call) === functionOf(release.call) && clientOf(use) !== clientOf(release),
+    (use) => functionOf(use.call) === functionOf(release.call) && nameClient(use) !== nameClient(release),
   );
-  return ['acquire', 'release'].every((role) => others.some((use) => use.role === role));
+  return [...groupBy(others, nameClient).values()].some((uses) =>
+    ['acquire', 'release'].every((role) => uses.some((use) => use.role === role)),
+  );
+}
+
+/** The `redis` of `redis.del(key)`, of `releaseLease(redis, key, token)`, and of a function beside the request that sends either. */
+function nameClient({ call, command, wrappers }: JavaScriptUse): string {
+  const isOwnFunction = (calledOn(call)?.type ?? 'ThisExpression') === 'ThisExpression';
+  const sent = isOwnFunction ? command.call : call;
+  const sender = batchOf(calledOn(sent)) ?? sent;
+  const client = findGivenClient(sender) ?? calledOn(sender) ?? sender.callee;
+  return textOf((isOwnFunction ? liftOperand(client, wrappers) : null) ?? client);
 }
