@@ -11,9 +11,12 @@ import { lastCallCaughtBy } from '../explore/failures.js';
 import { flipBranch, type Plan } from '../explore/plan.js';
 import { stepIndexOf } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
-import type { Command } from '../models/redis/server.js';
+import { leavesOf } from '../interpreter/values.js';
+import { leavesRequest } from '../lock/stored-value.js';
+import type { Command, KeyState } from '../models/redis/server.js';
 import { pinBranchesUpTo } from '../monitor/exits/steer-to-exit.js';
 import { ancestorsOf, contains, functionAround, type Node } from '../syntax.js';
+import { listPaths } from './differences.js';
 import type { FixedRuns } from './fixed-runs.js';
 
 /** The calls of one request, in the function that makes the token. */
@@ -38,6 +41,18 @@ export function followToken(route: TokenRoute, runs: FixedRuns): Arrival {
   if (!after || after.stopped) return 'arrives';
   const now = after.commands.flatMap(listSuccesses);
   return kinds.every((kind) => now.includes(kind)) ? 'arrives' : 'stranded';
+}
+
+/** True if a run shows that the caller of an acquire knows its token: the request has not made it, or lets it out. */
+export function sharesToken(acquire: Node, runs: FixedRuns): boolean {
+  const isSentThere = (key: KeyState): boolean => key.acquire.callStack.includes(acquire);
+  const before = listPaths(runs.analysis).find(({ server }) => server.acquired.some(isSentThere));
+  const after = before && runs.replay(before);
+  const stored = after?.server.acquired[before?.server.acquired.findIndex(isSentThere) ?? -1]?.value;
+  if (!stored) return false;
+  return leavesOf(stored).every(
+    (part) => part.kind !== 'fresh' || part.created === 'once' || leavesRequest(part, after),
+  );
 }
 
 const listSuccesses = ({ effects }: Command): string[] =>

@@ -271,7 +271,7 @@ const withoutResult = (steps: readonly Step[]): Step[] =>
   steps.filter(({ effect }) => !effect.startsWith('return '));
 
 /** A log is known by its fixed text and not by its place, because a fix may copy it into both branches of a test for the token. */
-function wordingOf(node: Node): string {
+export function wordingOf(node: Node): string {
   if (node.type === 'TemplateElement') return node.value.raw;
   if (node.type === 'Literal') return typeof node.value === 'string' ? node.value : '';
   return childrenOf(node).map(wordingOf).join('');

@@ -10,9 +10,9 @@ import { FixedRuns, type FixedProgram } from './fixed-runs.js';
 import { listEditedHandlers } from './handlers.js';
 import { pinBranches } from './replay.js';
 
-const MAX_COMPARED_PATHS = 6;
+export const MAX_COMPARED_PATHS = 6;
 
-function listPaths({ findings, locks, traces }: AnalysisResult): Trace[] {
+export function listPaths({ findings, locks, traces }: AnalysisResult): Trace[] {
   return [...new Set([...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace), ...traces])];
 }
 

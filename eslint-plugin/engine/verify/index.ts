@@ -10,7 +10,7 @@ import { commandsOn, replayExpiry } from '../lock/key-on-path.js';
 import { commandsWith, hasEffect } from '../lock/uses.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains, type Node } from '../syntax.js';
-import { followToken, type Arrival, type TokenRoute } from './arrival.js';
+import { followToken, sharesToken, type Arrival, type TokenRoute } from './arrival.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
 import { findDifferences, findSharedDelete } from './differences.js';
 import { FixedRuns } from './fixed-runs.js';
@@ -25,6 +25,7 @@ import {
   type IsOwn,
   type Objection,
 } from './obligations.js';
+import { findNewOutput, followPrecaution, type Output } from './output.js';
 import { pinBranches } from './replay.js';
 
 /** What the runs of a fixed program say about the fixed lock. */
@@ -39,20 +40,24 @@ export interface FixJudgement {
   readonly gap: Node | null;
 }
 
+interface JudgeOptions {
+  /** True if the fix leaves the token as it is, so that a defect of it was there before. */
+  readonly mayRevealToken?: boolean;
+  /** True for a finding of the fixed program that its rule would not report. */
+  readonly isExcused?: (finding: Finding) => boolean;
+}
+
 export class FixVerifier extends FixedRuns {
   private differences: Difference[] | undefined;
 
-  /**
-   * Holds the lock of a finding to the obligations, after the fix of that finding.
-   * @param options.mayRevealToken true if the fix leaves the token as it is, so that a defect of it was there before
-   */
-  judgeFix(finding: Finding, { mayRevealToken = false } = {}): FixJudgement {
+  /** Holds the lock of a finding to the obligations, after the fix of that finding. */
+  judgeFix(finding: Finding, options: JudgeOptions = {}): FixJudgement {
     const after = this.recheck(finding);
     const isOwn: IsOwn = ({ keyState }) => keyState.pattern === finding.keyState.pattern;
     const release = this.judgeRelease(finding);
     const leak = release?.defect ? { ...release, defect: release.defect } : null;
     return {
-      refuted: this.findRemainingDefect(finding, mayRevealToken) ?? leak,
+      refuted: this.findRemainingDefect(finding, options) ?? leak,
       notShown: release?.site ?? findLostObligation(this.analysis, after, isOwn),
       isReported: after.findings.some((one) => isOwn(one) && one.confidence === 'confirmed'),
       gap: findGap(after, isOwn),
@@ -60,8 +65,11 @@ export class FixVerifier extends FixedRuns {
   }
 
   /** The finding's own defect if the checkers, with their competing request, still find it, or else a new one. */
-  private findRemainingDefect(finding: Finding, mayRevealToken: boolean): Finding | null {
-    const { findings } = this.recheck(finding);
+  private findRemainingDefect(
+    finding: Finding,
+    { mayRevealToken = false, isExcused }: JudgeOptions,
+  ): Finding | null {
+    const findings = this.recheck(finding).findings.filter((one) => !isExcused?.(one));
     const growth = (one: Finding): number =>
       findings.filter(isLike(one)).length - this.analysis.findings.filter(isLike(one)).length;
     // The fixed paths may show more of another lock, which the fix does not touch.
@@ -149,6 +157,18 @@ export class FixVerifier extends FixedRuns {
 
   followToken(route: TokenRoute): Arrival {
     return followToken(route, this);
+  }
+
+  sharesToken(acquire: Node): boolean {
+    return sharesToken(acquire, this);
+  }
+
+  findNewOutput(): Node | null {
+    return findNewOutput(this);
+  }
+
+  followPrecaution(call: Node): Output {
+    return followPrecaution(call, this);
   }
 
   /** True if an owner that acquires again was served as usual before the fix, and no longer is. */

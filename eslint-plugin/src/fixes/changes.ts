@@ -78,6 +78,10 @@ export const CHANGES = {
     en: 'Not all files could be searched for readers of the value',
     zh: '未能在所有文件中查找读取该值的代码',
   },
+  printsWithoutRace: {
+    en: 'A request that does not hold the lock gets here too, and may now log it as lost',
+    zh: '未持有锁的请求也会执行到这里，它现在可能会记录锁已丢失',
+  },
   releasesOnError: {
     en: 'The lock is now also released after an error or early exit',
     zh: '出错或提前退出时也会释放锁',
@@ -165,6 +169,10 @@ export const CHANGES = {
   unknownUse: {
     en: 'Code that could not be analysed also uses the key',
     zh: '还有无法分析的代码在使用这个键',
+  },
+  writesState: {
+    en: 'A field or variable gets a value that your code does not give it when it holds no lock',
+    zh: '某个字段或变量会得到一个值，而你的代码在未持有锁时不会给它这个值',
   },
 } satisfies Texts<string>;
 

@@ -69,6 +69,14 @@ export const REASONS = {
     en: 'a call passes more arguments than the helper declares: remove them, so that none is taken for the token',
     zh: '有一处调用传入的参数多于辅助函数声明的参数：请删掉多余的参数，以免被当作令牌',
   },
+  foreignContract: {
+    en: "a package's type declares the lock's methods, and that package would pass no token: make one object for each acquire, and keep a random token in it",
+    zh: '锁的方法由某个包的类型声明，而那个包不会传入令牌：请为每次加锁创建一个对象，并把随机令牌保存在其中',
+  },
+  tokenNotHandedOut: {
+    en: 'the function that acquires here neither takes nor returns a token, so no caller could pass one to the release or renewal: return the token, and pass it there',
+    zh: '在这里加锁的函数既不接收也不返回令牌，调用方因此无法把它传给释放或续期：请返回令牌，再传过去',
+  },
   fixedSignature: {
     en: 'a helper is passed on or declared a second time, so its signature cannot change: add a second function that takes the token',
     zh: '有辅助函数被当作值传递或另有声明，不能修改它的签名：请另写一个接收令牌的函数',

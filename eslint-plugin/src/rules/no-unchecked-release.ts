@@ -1,4 +1,5 @@
 import { defineRule, strictCheck } from './define-rule.js';
+import { isOnlyPrecaution } from '../project/description/sites/precautions.js';
 import { isKeptByCallers } from '../project/helpers/token-callers.js';
 import { isUncheckedInSection } from '../project/verdict/unchecked-releases.js';
 import { isReplyTested } from '../semantic/flow/replies.js';
@@ -43,6 +44,7 @@ export default defineRule({
       // A helper's own file can only guess the lifetime of its lock, so its callers decide.
       if (!language && isKeptByCallers(file, lock) && !isUncheckedInSection(file, lock, finding.site))
         continue;
+      if (!language && isOnlyPrecaution(reportedCall.call, file, lock)) continue;
       report({ node: finding.site, lock, messageId: 'uncheckedRelease', data: {}, finding });
     }
   },

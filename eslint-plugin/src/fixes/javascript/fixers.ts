@@ -8,6 +8,7 @@ import type { RedisCommand } from '../../semantic/redis/commands.js';
 import { Obstacle, type Candidate } from '../plan/draft.js';
 import type { Reason } from '../reasons.js';
 import type { FixRequest } from '../request.js';
+import { warnInHolders } from './command/holder-warning.js';
 import { mergeBatchIntoSet } from './local/batch-acquire.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
 import {
@@ -201,7 +202,12 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
     otherwise: 'cannotAwait',
   },
   uncheckedAcquire: { write: inTrace(checkAcquire), otherwise: 'whenBusy' },
-  uncheckedRelease: { write: inTrace(({ reportedCall, lock }) => warnWhenLost(reportedCall, lock.acquire)) },
+  uncheckedRelease: {
+    write: inTrace(
+      ({ reportedCall, file, lock }) =>
+        warnInHolders(reportedCall.call, file, lock) ?? warnWhenLost(reportedCall, lock.acquire),
+    ),
+  },
   unguardedScript: WHOLE_LOCK,
   unguardedWrite: { otherwise: 'yourData' },
   unrenewedLease: { offersWithLock: true },

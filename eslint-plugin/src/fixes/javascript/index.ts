@@ -26,7 +26,11 @@ import { spreadBlocks } from './text/spread-blocks.js';
 
 /** Lazily, best first. Each candidate comes with the name of its strategy. */
 export function* listCandidates(request: FixRequest): Generator<[StrategyName, Candidate]> {
-  for (const [name, candidate] of tryStrategies(request)) yield [name, finishDraft(request, candidate)];
+  for (const [name, candidate] of tryStrategies(request)) {
+    yield [name, finishDraft(request, candidate)];
+    const quieter = isDraft(candidate) && catchObstacle(() => candidate.quieter?.(candidate));
+    if (quieter) yield [name, finishDraft(request, quieter)];
+  }
 }
 
 /** Offered beside the fix. */

@@ -19,10 +19,12 @@ import type { Declined, FileChange, Rewrite } from '../result.js';
 import { SUGGESTIONS } from '../titles.js';
 import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft } from './draft.js';
+import { verifyExtent } from './extent.js';
 import { footprintOf } from './footprint.js';
 import { declineIfRefuted, verifyOtherLocks } from './obligations.js';
-import { assertOwnerIsLetIn, findAddedFinding, verifyArrivals } from './outcome.js';
+import { assertOwnerIsLetIn, findAddedFinding, isOfPrecaution, verifyArrivals } from './outcome.js';
 import { withTestUpdates } from './test-updates.js';
+import { assertTokenIsObtainable } from './token-source.js';
 import { findUndecidedRest } from './undecided.js';
 import { createVerifiers, spanBeforeFix, type Verifiers } from './verify.js';
 
@@ -155,11 +157,15 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
   if (!own) throw new Obstacle('defectRemains');
   const fault = draft.verify?.(own);
   if (fault) throw fault;
-  if (!moved && !finding) return [];
+  const listExcesses = (): Caveat[] =>
+    request.file.language || draft.caveats?.length ? [] : verifyExtent(subject, draft, verifiers, files);
+  if (!moved && !finding) return listExcesses();
 
   const keepsToken = !!draft.onlyNarrows || draft.title === 'addNx';
   const isOfFinding = !moved && !!finding;
-  const judgement = isOfFinding ? own.judgeFix(finding, { mayRevealToken: keepsToken }) : own.judgeMove();
+  const judgement = isOfFinding
+    ? own.judgeFix(finding, { mayRevealToken: keepsToken, isExcused: (one) => isOfPrecaution(one, request) })
+    : own.judgeMove();
   declineIfRefuted(judgement.refuted);
   const mayChangeToken = isOfFinding && !keepsToken;
   const callers = mayChangeToken && request.lock ? openCallers(request.file, request.lock, files) : [];
@@ -177,6 +183,8 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
 
   if (!moved) assertOwnerIsLetIn(request, own);
   caveats.push(...verifyArrivals(subject, draft, verifiers));
+  assertTokenIsObtainable(subject, draft, verifiers);
+  if (caveats.length === 0) caveats.push(...listExcesses());
   if (caveats.length > 0 || draft.caveats?.length) return caveats;
   return findAddedFinding(subject, [...verifiers.changed, ...callers.map(verifiers.forCaller)]);
 }

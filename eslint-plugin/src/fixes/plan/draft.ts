@@ -63,6 +63,8 @@ export interface Draft {
   readonly moved?: MovedRequest;
   /** For a host that edits one file at a time: a step towards this fix that works in that file alone. Later findings have the rest. */
   readonly firstStep?: (path: string) => Candidate;
+  /** The same fix with more code, which avoids a false report of a loss. It is tried next. */
+  readonly quieter?: (whole: Draft) => Draft | null;
   /** Files in which the edits import the runtime. */
   readonly importsRuntime?: readonly string[];
   /** A further run of the fixed program, for a promise that only this draft makes. */

@@ -1,18 +1,31 @@
 /** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
-import type { FixVerifier } from 'lockproof-engine';
-import { chainOf, type Site } from '../../project/description/sites/index.js';
+import type { Finding, FixVerifier } from 'lockproof-engine';
+import type { FileLock } from '../../locks/index.js';
+import { chainOf, withCallers, type Site } from '../../project/description/sites/index.js';
+import { searchSites } from '../../project/description/sites/origins.js';
+import { isOnlyPrecaution } from '../../project/description/sites/precautions.js';
 import { leavesLockHeld } from '../../project/description/sites/requests.js';
 import { keyAt } from '../../project/description/sites/same-key.js';
 import { lifetimeOf, locksThrough } from '../../project/helpers/token-callers.js';
 import { isExported } from '../../project/helpers/uses.js';
 import type { OpenFile } from '../../project/interfaces.js';
 import { isReplyTested } from '../../semantic/flow/replies.js';
-import { fileOf } from '../../semantic/sources.js';
+import { fileOf, spanOf } from '../../semantic/sources.js';
 import { keyPatternOf } from '../../semantic/strings/evaluate.js';
+import { overlaps } from '../../support/spans.js';
 import type { FunctionNode, Node } from '../../support/types.js';
+import { warnInHolders } from '../javascript/command/holder-warning.js';
 import { warnWhenLost } from '../javascript/local/lease-loss.js';
 import type { FixRequest } from '../request.js';
-import { caveatAt, decline, unlessDeclined, type Caveat, type Draft } from './draft.js';
+import {
+  catchObstacle,
+  caveatAt,
+  decline,
+  isDraft,
+  unlessDeclined,
+  type Caveat,
+  type Draft,
+} from './draft.js';
 import { spanBeforeFix, type Verifiers } from './verify.js';
 
 /**
@@ -64,12 +77,35 @@ export function assertOwnerIsLetIn({ file, lock, finding, node }: FixRequest, ve
   if (outlivesRequest && verifier.refusesOwner(finding)) decline('refusesOwner', node);
 }
 
+/** The call that a release of the fixed program stands for. It may have taken the place of that call's check. */
+function findOldRelease(release: Node, file: OpenFile, lock: FileLock): Node | undefined {
+  const span = spanBeforeFix(release);
+  return searchSites(file, lock)
+    .filter(({ use }) => use.role === 'release')
+    .flatMap(withCallers)
+    .find(
+      ({ call, inner, use }) => span && overlaps(span, spanOf(inner ? call : (use.guard?.branch ?? call))),
+    )?.call;
+}
+
+/** True for the unchecked reply of a precaution in the fixed program, which the rule does not report. */
+export function isOfPrecaution(
+  { defect, site }: Finding,
+  { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
+): boolean {
+  const old = defect === 'uncheckedRelease' && !file.language && lock && findOldRelease(site, file, lock);
+  return !!old && isOnlyPrecaution(old, file, lock);
+}
+
 /** A new finding fails a check that has passed with a baseline. One does not count if the next safe fix removes it. */
 export function findAddedFinding(
   { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
   verifiers: readonly FixVerifier[],
 ): Caveat[] {
   const mayWarn = (site: Node): boolean => {
+    const old = lock && findOldRelease(site, file, lock);
+    const inHolders = old && catchObstacle(() => warnInHolders(old, file, lock));
+    if (inHolders) return isDraft(inHolders);
     const offset = Math.ceil(site.range[0]);
     // The lock does not list a script that only runs once it gets a token.
     const commands = spanBeforeFix(site)?.path === file.path ? file.facts().commands : [];
@@ -84,6 +120,7 @@ export function findAddedFinding(
     (site.type === 'CallExpression' && isReplyTested(site)) || mayWarn(site);
   const added = verifiers
     .flatMap((verifier) => verifier.listAddedFindings())
+    .filter((one) => !isOfPrecaution(one, { file, lock }))
     .find(({ defect, site }) => defect !== 'uncheckedRelease' || !isSettled(site));
   return added ? [{ change: 'addsFinding', at: spanBeforeFix(added.site) }] : [];
 }

@@ -4,7 +4,7 @@ import { ancestorsOf, childrenOf } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/interfaces.js';
 import { countRun } from '../../project/cache/work.js';
-import { findFile, nodesIn } from '../../semantic/sources.js';
+import { fileOf, findFile, nodesIn } from '../../semantic/sources.js';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
 import type { FileChange } from '../result.js';
@@ -20,7 +20,11 @@ export interface Verifiers {
   readonly forChanged: (path: string) => FixVerifier | undefined;
   /** For a file that the fix does not edit, but whose imports it does. */
   readonly forCaller: (file: OpenFile) => FixVerifier;
-  /** A new verifier for such a file, which adds to `consulted` each path whose edits it may depend on. */
+  /** Whichever of the two fits the file of a node. */
+  readonly forNode: (node: Node) => FixVerifier | null;
+  /** A changed file before and after the fix. */
+  readonly treesOf: (path: string) => { readonly before: Program; readonly after: Program } | undefined;
+  /** A new verifier for an unedited file, which adds to `consulted` each path whose edits it may depend on. */
   readonly watchCaller: (file: OpenFile, consulted: Set<string>) => FixVerifier;
 }
 
@@ -101,10 +105,20 @@ export function createVerifiers(
       .filter(({ file, path }) => file === origin || (!moved && !origin.project.isTest(path)))
       .map(({ file, path, program }) => [path, verifierOf(file, program)]),
   );
+  const forCaller = once((file: OpenFile) => verifierOf(file, file.facts().sourceCode.ast));
   return {
     changed: [...changed.values()],
     forChanged: (path) => changed.get(path),
-    forCaller: once((file: OpenFile) => verifierOf(file, file.facts().sourceCode.ast)),
+    forCaller,
+    forNode: (node) => {
+      const { path } = fileOf(node);
+      const file = changed.has(path) ? null : origin.open(path);
+      return changed.get(path) ?? (file && forCaller(file));
+    },
+    treesOf: (path) => {
+      const found = fixed.find((one) => one.path === path);
+      return found && { before: found.file.facts().sourceCode.ast, after: found.program };
+    },
     watchCaller: (file, consulted) => verifierOf(file, file.facts().sourceCode.ast, consulted),
   };
 }

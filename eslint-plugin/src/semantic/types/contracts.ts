@@ -18,12 +18,12 @@ export type Contract = ClassNode | TSESTree.TSInterfaceDeclaration;
 export type Signature =
   TSESTree.TSEmptyBodyFunctionExpression | TSESTree.TSFunctionType | TSESTree.TSMethodSignature;
 
-export const listInterfaces = (owner: ClassNode): Node[] =>
+const listInterfaces = (owner: ClassNode): Node[] =>
   // JavaScript parsers leave the list out.
   ((owner as Partial<ClassNode>).implements ?? []).map(({ expression }) => expression);
 
 /** The expressions that name the direct supertypes of a class, an interface's body or an object literal. */
-function listHeritage(type: Node): Node[] {
+export function listHeritage(type: Node): Node[] {
   if (isClass(type)) return [...listInterfaces(type), ...(type.superClass ? [type.superClass] : [])];
   if (type.type === 'TSInterfaceBody') return type.parent.extends.map(({ expression }) => expression);
   const declared = type.type === 'ObjectExpression' ? declaredTypeOf(type) : null;

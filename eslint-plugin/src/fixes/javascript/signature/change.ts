@@ -8,8 +8,8 @@ import {
   rivalsOf,
   type Search,
 } from '../../../project/description/sites/callers.js';
-import { calleeName, classOf, isCallOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { listInterfaces, ownerOf } from '../../../semantic/types/contracts.js';
+import { calleeName, classOf, isCallOf, isClass, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { listHeritage, ownerOf } from '../../../semantic/types/contracts.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { invocationOf, parametersOf } from '../../../semantic/syntax/functions.js';
 import type { Input } from '../../../semantic/syntax/inputs.js';
@@ -31,6 +31,7 @@ import type { CallExpression, FunctionNode, Node } from '../../../support/types.
 import { isPublished } from '../../../workspace/manifests.js';
 import { weighReason } from '../../plan/concerns.js';
 import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../plan/draft.js';
+import { isPrivate } from '../clean-up/private-members.js';
 import { findSignatureUse } from '../tests/assertions.js';
 import { findComputedCall, findOtherDeclaration, readsArguments, takesAnyCount } from './dependents.js';
 import { matching } from '../../../workspace/text-facts.js';
@@ -59,6 +60,8 @@ function checkSignature(change: SignatureChange, all: readonly SignatureChange[]
   const doubts = escape ? weighReason(reason, escape) : [];
   const dispatch = calls.length === 0 && findNameAsString(fn);
   if (dispatch) decline('calledByName', dispatch);
+  const contract = !isHidden(fn) && !hasOwnRequests(fn, calls) && findForeignContract(fn);
+  if (contract) decline('foreignContract', contract);
   const routed = listCalls(fn, search).calls;
   const missed = calls.find((call) => !routed.includes(call));
   if (missed) decline('fixedSignature', missed);
@@ -176,23 +179,34 @@ function standInBreaks(node: Node, { index }: SignatureChange): boolean {
 const isFrameworkHook = (contract: Node): boolean =>
   valuesOf(contract).every((one) => one.kind === 'package' && /^@(?:nestjs|angular)\//.test(one.name));
 
+/** An interface or a base class of a method that a package declares, and through which that package may call it. */
+function findForeignContract(fn: FunctionNode): Node | undefined {
+  const mayDeclareLock = (name: Node): boolean =>
+    name.parent && isClass(name.parent) ? hasLockWord(textOf(name)) : !isFrameworkHook(name);
+  return familyOf(fn)
+    .types.flatMap(listHeritage)
+    .filter(mayDeclareLock)
+    .find((name) => valuesOf(name).some(({ kind }) => kind === 'package' || kind === 'unknown'));
+}
+
+const isHidden = ({ parent }: FunctionNode): boolean =>
+  isPrivate(parent) || ('accessibility' in parent && parent.accessibility === 'protected');
+
+/** False if the project calls a method at most to undo a failure of its own object. It is then there for other callers. */
+const hasOwnRequests = (fn: FunctionNode, calls: readonly CallExpression[]): boolean =>
+  calls.some(
+    (call) => classOf(call) !== classOf(fn) || ancestorsOf(call).every(({ type }) => type !== 'CatchClause'),
+  );
+
 /** A place through which code that no search by name finds may call the function. */
 function findOutsideCaller(fn: FunctionNode): Node | null {
   const owner = fn.parent.type === 'MethodDefinition' ? classOf(fn) : null;
   if (!owner) return listNamespaces(fn).find(losesMembers) ?? null;
-  const contracts = [
-    ...listInterfaces(owner).filter((node) => !isFrameworkHook(node)),
-    ...(owner.superClass && hasLockWord(textOf(owner.superClass)) ? [owner.superClass] : []),
-  ];
   const instances = referencesTo(owner).flatMap((node) => {
     const made = invocationOf(node);
     return made?.type === 'NewExpression' ? [made, ...referencesTo(made)] : [];
   });
-  return (
-    contracts.find((node) => valuesOf(node).some(({ kind }) => kind === 'package' || kind === 'unknown')) ??
-    instances.find(losesMembers) ??
-    null
-  );
+  return findForeignContract(fn) ?? instances.find(losesMembers) ?? null;
 }
 
 /** The reads of variables that hold the function's whole module. */

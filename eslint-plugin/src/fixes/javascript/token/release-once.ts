@@ -20,7 +20,7 @@ import { isPure } from '../../../semantic/effects/purity.js';
 import { referencesTo } from '../../../semantic/resolution/references.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, sourceOf, textOf } from '../../../semantic/sources.js';
-import { nextStatement, statementsIn } from '../../../semantic/syntax/statements.js';
+import { nextStatement, statementsAfter, statementsIn } from '../../../semantic/syntax/statements.js';
 import { distinct, groupBy } from '../../../support/groups.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
@@ -39,8 +39,9 @@ import type { Names } from '../text/names.js';
 import { maySkipCall, onlyReleases } from '../command/match/only-releases.js';
 import { isReleasedAgain, listFinalizers, listUnguardedEvents } from '../command/match/repeated-release.js';
 import { findAwaitingStatement } from '../command/match/reply.js';
+import { listTriesAround } from '../command/unhandled.js';
 
-/** A statement that releases before a `finally` does so again. */
+/** A statement that releases before a `finally` or a `catch` does so again. */
 interface EarlyRelease {
   readonly kind: 'early';
   readonly node: Node;
@@ -59,14 +60,34 @@ interface Closure {
 
 type Repetition = (EarlyRelease | Closure) & { readonly site: Site };
 
-/** Returns the draft as it is unless each of its repeated releases can be prevented. */
+/** Keeps the edits as they are unless each repeated release can be prevented. */
 export function releaseOnce(draft: Draft, sites: readonly Site[], names: Names): Draft {
-  const repeated = sites
-    .filter(({ use }) => use.role === 'release')
-    .flatMap(pairedSitesOf)
-    .filter(isReleasedAgain);
-  const repetitions = repeated.flatMap((site) => matchEarlyRelease(site) ?? matchClosure(site) ?? []);
-  if (repetitions.length === 0 || repetitions.length < repeated.length) return draft;
+  const releases = sites.filter(({ use }) => use.role === 'release').flatMap(pairedSitesOf);
+  const repeated = releases.filter(isReleasedAgain);
+  // A `catch` repeats a release only if later work fails, so it gets the flag only if a run shows that.
+  const quieter = (whole: Draft): Draft | null =>
+    skipRepetitions(
+      whole,
+      releases.flatMap((site) => matchEarlyRelease(site, listHandlersOfRest) ?? []),
+      names,
+    );
+  if (repeated.length === 0) return { ...draft, quieter };
+  const repetitions = repeated.flatMap(
+    (site) => matchEarlyRelease(site, listFinalizers) ?? matchClosure(site) ?? [],
+  );
+  return (
+    (repetitions.length === repeated.length ? skipRepetitions(draft, repetitions, names) : null) ?? draft
+  );
+}
+
+/** The `catch` blocks that handle a failure of the code after a statement. */
+const listHandlersOfRest = (statement: Node): Node[] =>
+  listTriesAround(statement).flatMap(({ block: tried, handler }) =>
+    handler && statementsAfter(statement).some((later) => contains(tried, later)) ? handler : [],
+  );
+
+function skipRepetitions(draft: Draft, repetitions: readonly Repetition[], names: Names): Draft | null {
+  if (repetitions.length === 0) return null;
   const all = distinct(repetitions, ({ node }) => node);
   let edits = [...draft.edits];
   for (const { node } of all.filter(isNeedless))
@@ -74,7 +95,7 @@ export function releaseOnce(draft: Draft, sites: readonly Site[], names: Names):
   const flagged = all.filter((repetition) => !isNeedless(repetition));
   for (const request of groupBy(flagged, ({ site }) => site.partners[0]?.call).values()) {
     const place = findFlagPlace(request);
-    if (!place) return draft;
+    if (!place) return null;
     const flag = names.declare(place.parent ?? place, 'isReleased', 'hasReleased');
     edits.unshift(insertBefore(place, `let ${flag} = false;`));
     for (const repetition of request)
@@ -99,7 +120,7 @@ function statementOfRelease({ call, use }: Site): Node | null {
   return statementsIn(statement?.parent) ? statement : null;
 }
 
-function matchEarlyRelease(site: Site): Repetition | null {
+function matchEarlyRelease(site: Site, listCleanups: (statement: Node) => Node[]): Repetition | null {
   const node = maySkipCall(site) ? statementOfRelease(site) : null;
   const [again, another] = new Set(
     site.partners
@@ -107,7 +128,7 @@ function matchEarlyRelease(site: Site): Repetition | null {
       .filter((other) => hasSameKey(site, other) && textOf(other.call) === textOf(site.call))
       .filter((other) => other.partners.every((acquire) => site.partners.includes(acquire)))
       .flatMap((other) => statementOfRelease(other) ?? [])
-      .filter((other) => !!node && listFinalizers(node).some((finalizer) => contains(finalizer, other))),
+      .filter((other) => !!node && listCleanups(node).some((cleanup) => contains(cleanup, other))),
   );
   return node && again && !another && functionOf(again) === functionOf(node)
     ? { kind: 'early', site, node, again }

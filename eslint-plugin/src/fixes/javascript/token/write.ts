@@ -1,5 +1,6 @@
 /** Turns a plan into edits: each command gets the token that the plan names for it, however that token has got there. */
 import { isAcquire, usesAt, type Site } from '../../../project/description/sites/index.js';
+import { listPrecautions } from '../../../project/description/sites/precautions.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
@@ -20,7 +21,9 @@ export function writePlan(
 ): Omit<Draft, 'title'> {
   const { sites, all, request } = lock;
   const commands = sites.flatMap((site) => {
-    const context = request ? contextInSharedHelper(site, plan) : { all, keepsRedisErrors };
+    const context = request
+      ? contextInSharedHelper(site, plan)
+      : { all, keepsRedisErrors, isPrecaution: listPrecautions(site, lock).length > 0 };
     return writeUse(plan, site.use, sites, context);
   });
   return plan.finish([...commands, ...removeSlot(plan.removed, commands)]);
@@ -50,7 +53,10 @@ function writeUse(
   // The file of a lone release may not look like a lock, so no finding there would add the check later.
   const isApart =
     use.role === 'release' && sites.every((site) => !isAcquire(site) || site.use.path !== use.path);
-  return [...writeTokenAsValue(use, token), ...(isApart ? checkScriptReply(plan.names, use, token) : [])];
+  return [
+    ...writeTokenAsValue(use, token),
+    ...(isApart && !context.isPrecaution ? checkScriptReply(plan.names, use, token) : []),
+  ];
 }
 
 /** True for a command that only needs the token in the place of its value. */

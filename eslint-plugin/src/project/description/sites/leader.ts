@@ -7,11 +7,11 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import { holdsOnEveryPath, listAcquiring, type Site } from './index.js';
 import { isSharedState } from './shared-state.js';
 
-/** The `leading` of `leading = true` or `leading = false`, if that is a field or an outer variable. */
-export const findFlagSetTo = (node: Node, value: boolean): Node | null =>
+/** The `leading` of `leading = true`, if that is a field or an outer variable. */
+const findRaisedFlag = (node: Node): Node | null =>
   node.type === 'AssignmentExpression' &&
   node.right.type === 'Literal' &&
-  node.right.value === value &&
+  node.right.value === true &&
   isSharedState(node.left)
     ? node.left
     : null;
@@ -25,7 +25,7 @@ export function listFlagsSetBy(acquire: CallExpression): Node[] {
     const mayRecord = node.type === 'AssignmentExpression' || node.type === 'CallExpression';
     if (!mayRecord || outcomeAt(node, acquire) !== true) return [];
     const called = node.type === 'CallExpression' ? targetOf(node.callee) : null;
-    return (called ? nodesIn(called) : [node]).flatMap((one) => findFlagSetTo(one, true) ?? []);
+    return (called ? nodesIn(called) : [node]).flatMap((one) => findRaisedFlag(one) ?? []);
   });
 }
 

@@ -23,8 +23,8 @@ export interface Placement {
 export interface CallFacts {
   readonly site: Site | undefined;
   readonly stepDown: StepDown | null;
-  /** True if a process that has never led may send the command. Its failure is then no loss. */
-  readonly servesFollowers: boolean;
+  /** True if a follower may send the command, or a request as a precaution. Its failure is then no loss. */
+  readonly servesNonHolders: boolean;
   /** The GET of the check in front of the command. */
   readonly read: CallExpression | undefined;
   /** True if the reply is returned, and no caller reads it. */
@@ -54,7 +54,7 @@ export function matchPlacement(use: JavaScriptUse, facts: CallFacts): Placement 
   if ((reply === 'opaque' || reply === 'count') && !isDropped(call))
     return isConditional ? decline('replyPassedOn', call) : { place: { kind: 'same' }, loss, doubts };
   const handlesLoss =
-    (!!loss && loss.kind !== 'inCaller') || (reply === 'unlogged' && !facts.servesFollowers);
+    (!!loss && loss.kind !== 'inCaller') || (reply === 'unlogged' && !facts.servesNonHolders);
   return { place: matchReply(call, facts, handlesLoss), loss, doubts };
 }
 

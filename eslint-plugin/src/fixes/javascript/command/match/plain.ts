@@ -35,6 +35,8 @@ export interface LockContext {
   readonly all: readonly Site[];
   /** Makes each release reject when Redis fails, as DEL did, even where no handler is in sight. */
   readonly keepsRedisErrors: boolean;
+  /** True if some request sends the release after its holder has. */
+  readonly isPrecaution?: boolean;
   /** True if the token is a record, which only the client's own `eval` serialises. */
   readonly needsScript?: boolean;
   /** The GET of a check that stays, or the call of its helper, if the use has no guard. */
@@ -61,8 +63,8 @@ export interface PlainCommand extends Placement {
   readonly sender: DirectSender | FunctionSender;
   /** What the old command replied for success and for failure. */
   readonly replies: readonly [success: string, failure: string];
-  /** True if a failure is no loss, because a process that has never led may send the command. */
-  readonly servesFollowers: boolean;
+  /** True if a failure is no loss, because a follower may send the command, or a request as a precaution. */
+  readonly servesNonHolders: boolean;
   readonly held: HeldFlag | null;
   readonly refusedCallers: readonly RefusedCaller[];
 }
@@ -85,10 +87,10 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   // Elsewhere, a release can leave a lost lease to the copy of a wrapper, which logs it.
   const needsOutcome = role === 'renew' || (!guard && !!context.read);
   const leader = use.isOfLeader && !guard ? site : undefined;
-  const servesFollowers = !!leader && !isSentOnlyByLeader(leader, context.all);
+  const servesNonHolders = !!context.isPrecaution || (!!leader && !isSentOnlyByLeader(leader, context.all));
   const sender =
     matchWrapperSender(use, site, token, needsOutcome) ??
-    matchSender(use, token, { ...context, throws, servesFollowers });
+    matchSender(use, token, { ...context, throws, servesNonHolders });
   const held = site ? matchHeldFlagAt(site) : null;
   const skipped =
     site && (!!held || sender.requires.includes(unquotedTextOf(token))) && findArgumentEffect(site);
@@ -96,7 +98,7 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const placement = matchPlacement(use, {
     site,
     stepDown: leader && role === 'renew' ? matchStepDown(leader, context.all) : null,
-    servesFollowers,
+    servesNonHolders,
     read: guard?.read.call ?? context.read,
     isUnread,
     isConditional: !!held || sender.requires.length > 0,
@@ -107,7 +109,7 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     sender,
     ...placement,
     replies: listReplies(use),
-    servesFollowers,
+    servesNonHolders,
     held,
     refusedCallers: site && !token.isNullable ? matchRefusedCallers(site) : [],
     doubts: [

@@ -56,11 +56,11 @@ interface Needs extends LockContext {
   /** True if the code depends on an error from Redis. */
   readonly throws: boolean;
   /** True if a failure is no loss. The runtime and a local helper would report one. */
-  readonly servesFollowers: boolean;
+  readonly servesNonHolders: boolean;
 }
 
 export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): DirectSender {
-  const { all, within, needsScript, servesFollowers } = needs;
+  const { all, within, needsScript, servesNonHolders } = needs;
   const { call, command, key, role } = use;
   const emptyCatch = findEmptyCatch(call);
   const throws = needs.throws && !emptyCatch;
@@ -80,7 +80,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
   const prefersRuntime =
     !mayBeStub &&
-    !servesFollowers &&
+    !servesNonHolders &&
     !hasQueuedTwin(use, all) &&
     mayImportRuntime(fileOf(call)) &&
     (isPerKey || suitsRuntime(key)) &&
@@ -93,7 +93,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
     const keepsReply = isDropped(call) || (!use.guard && requires.length === 0);
     const takesToken = token.isString || !isTypeScript(call);
     const helper =
-      keepsReply && takesToken && !within && !servesFollowers && matchLocalHelper(use, script, all);
+      keepsReply && takesToken && !within && !servesNonHolders && matchLocalHelper(use, script, all);
     return helper
       ? { kind: 'local', helper, ...receiver, requires, doubts }
       : { kind: 'script', script, ...receiver, requires, doubts };

@@ -7,17 +7,28 @@
  *                                                        }
  */
 import { contains } from 'lockproof-engine/syntax';
+import {
+  asEmptyValue,
+  listIdleValues,
+  type EmptyValue,
+} from '../../../../project/description/sites/idle-values.js';
 import { withCallers, type Site } from '../../../../project/description/sites/index.js';
-import { findFlagSetTo, isUnderFlag, listLeaderFlags } from '../../../../project/description/sites/leader.js';
+import { isUnderFlag, listLeaderFlags } from '../../../../project/description/sites/leader.js';
 import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
 import { functionOf } from '../../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
 import { targetOf } from '../../../../semantic/resolution/definitions.js';
 import { resultsOf } from '../../../../semantic/syntax/functions.js';
-import { isDropped } from '../../../../semantic/flow/reply-uses.js';
+import {
+  conditionsAround,
+  isDropped,
+  isEquality,
+  otherOperand,
+} from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../../../semantic/sources.js';
 import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.js';
 import type { Node } from '../../../../support/types.js';
+import { stringLiteral } from '../../text/edits.js';
 import { namesSameAt } from '../../text/names.js';
 
 export interface StepDown {
@@ -39,10 +50,31 @@ export function matchStepDown(renewal: Site, all: readonly Site[]): StepDown | n
   );
   if (leaves && (replyNode(call).type !== 'AwaitExpression' || resultsOf(fn).length > 0)) return null;
   // Without a test of the flag, the renewals would go on after it is cleared. Only the project's own function may stop their timer.
-  const flag = flags.find((one) => isUnderFlag(renewal, one));
-  const action = findOwnStepDown(flags, call, all) ?? (flag && `${textOf(flag)} = false`);
+  const [reset] = flags.flatMap((flag) => {
+    const value =
+      isUnderFlag(renewal, flag) && listIdleValues(flag).find((one) => endsRenewals(one, flag, renewal));
+    return value ? `${textOf(flag)} = ${value === "''" ? stringLiteral(call, '') : value}` : [];
+  });
+  const action = findOwnStepDown(flags, call, all) ?? reset;
   return action ? { kind: 'stepDown', action, leaves } : null;
 }
+
+/** False if a guard of the renewal would let this value through, as `slot === null` does with `false`. */
+function endsRenewals(value: EmptyValue, flag: Node, renewal: Site): boolean {
+  const comparisons = withCallers(renewal)
+    .flatMap(({ call }) => conditionsAround(call))
+    .flatMap(([condition]) => nodesIn(condition))
+    .flatMap((read) => {
+      const { parent } = read;
+      if (!isEquality(parent) || textOf(read) !== textOf(flag)) return [];
+      const other = asEmptyValue(otherOperand(parent, read));
+      const isLoose = parent.operator === '==' || parent.operator === '!=';
+      return other ? other === value || (isLoose && isNullish(other) === isNullish(value)) : [];
+    });
+  return comparisons.length === 0 || comparisons.includes(true);
+}
+
+const isNullish = (value: EmptyValue): boolean => value === 'null' || value === 'undefined';
 
 /** A function without arguments that clears the flag and sends no command of the lock, and that the election itself calls. */
 function findOwnStepDown(flags: readonly Node[], renewal: Node, all: readonly Site[]): string | null {
@@ -54,7 +86,9 @@ function findOwnStepDown(flags: readonly Node[], renewal: Node, all: readonly Si
       continue;
     const target = targetOf(call.callee);
     if (!target || sites.some((site) => contains(target, site.call))) continue;
-    const cleared = nodesIn(target).flatMap((node) => findFlagSetTo(node, false) ?? []);
+    const cleared = nodesIn(target).flatMap((node) =>
+      node.type === 'AssignmentExpression' && asEmptyValue(node.right) ? node.left : [],
+    );
     const isAsync = target.async;
     if (cleared.some((flag) => names.includes(textOf(flag))) && (!isAsync || functionOf(renewal)?.async))
       return (isAsync ? 'await ' : '') + textOf(call);

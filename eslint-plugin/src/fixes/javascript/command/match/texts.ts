@@ -34,6 +34,10 @@ export const COMMAND_REASONS = {
     en: 'this command runs when a script has failed, so another script may fail too: remove it and let the lock expire, or compare the token under WATCH',
     zh: '这条命令在脚本失败后才执行，换成另一个脚本也可能失败：请删掉它，让锁自行过期，或在 WATCH 之下比较令牌',
   },
+  sharedWithPrecaution: {
+    en: 'another request also sends this release after the holder has, and then 0 is no loss: return the reply, and check it where the holder releases',
+    zh: '另一个请求会在持有者释放之后再发送这次释放，那时返回 0 并不表示丢锁：请返回结果，并在持有者释放锁的地方检查',
+  },
   unreadScript: {
     en: 'the script does more than delete the lock: pass it the token, and compare that with GET before its DEL',
     zh: '脚本不只是删除锁：请把令牌传给脚本，并在 DEL 之前与 GET 的结果比较',

@@ -38,7 +38,7 @@ export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit
     atomic,
     precondition: conditions.join(' && '),
     flag: nameOutcome(role),
-    onLoss: statement ?? (atomic.recordsLoss || form.servesFollowers ? null : warning),
+    onLoss: statement ?? (atomic.recordsLoss || form.servesNonHolders ? null : warning),
     replies: form.replies,
   };
   return [
@@ -98,7 +98,7 @@ function writeLoss(
 }
 
 function writePlace(
-  { place }: PlainCommand,
+  { place, servesNonHolders }: PlainCommand,
   { use, token, removed = [] }: Target,
   rewriting: Rewriting,
   warning: string,
@@ -109,7 +109,7 @@ function writePlace(
   if (place.kind === 'joinsCheck') return [...compared, ...joinCheck(place, rewriting)];
   const edits = place.kind === 'claimed' ? writeClaims(place, rewriting) : writeReply(place, rewriting);
   if (!guard) return edits;
-  return [...compared, ...edits, ...recordLossInGuard(guard, warning)];
+  return [...compared, ...edits, ...(servesNonHolders ? [] : recordLossInGuard(guard, warning))];
 }
 
 /** Puts the token where a command stores or expects the old value. */

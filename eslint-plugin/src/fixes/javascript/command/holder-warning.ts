@@ -1,0 +1,77 @@
+/**
+ * Logs a lost lock at the holder's call of a release helper, if other requests call that helper as a precaution.
+ *
+ *     async function unlock(key, token) {               async function unlock(key, token) {
+ *       await redis.eval(RELEASE, 1, key, token);         return await redis.eval(RELEASE, 1, key, token);
+ *     }                                                 }
+ *     await unlock(key, token);                         const released = await unlock(key, token);
+ *                                                       if (!released) console.warn('Lock expired before release');
+ */
+import { contains } from 'lockproof-engine/syntax';
+import type { FileLock } from '../../../locks/index.js';
+import { familyOf } from '../../../project/description/sites/callers.js';
+import { isPaired, withCallers, type Site } from '../../../project/description/sites/index.js';
+import { searchSites } from '../../../project/description/sites/origins.js';
+import { listPrecautions } from '../../../project/description/sites/precautions.js';
+import type { OpenFile } from '../../../project/interfaces.js';
+import { isDropped } from '../../../semantic/flow/reply-uses.js';
+import { nodesOfType, spanOf } from '../../../semantic/sources.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import type { Node } from '../../../support/types.js';
+import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { findOtherDeclaration } from '../signature/dependents.js';
+import { prepend, replace } from '../text/edits.js';
+import { Names } from '../text/names.js';
+import { matchHeldFlagAt } from './match/held.js';
+import { findAwaitingStatement } from './match/reply.js';
+import { writeHeldFlag } from './write/held.js';
+import { checkReply, writeIsFailure, writeLossWarning } from './write/loss.js';
+
+/** Null if only holders send the release. @throws {Obstacle} if its helper cannot return the reply to them */
+export function warnInHolders(release: Node, file: OpenFile, lock: FileLock): Draft | null {
+  const all = searchSites(file, lock);
+  const site = all.flatMap(withCallers).find(({ call }) => call === release);
+  const [precaution] = site ? listPrecautions(site, { file, all }) : [];
+  if (!site || !precaution) return null;
+  const holders = site.helper?.callers.filter(isPaired) ?? [];
+  const returned = returnReply(site);
+  if (!site.helper || !returned || holders.some(({ partners }) => partners.length === 0))
+    decline('sharedWithPrecaution', precaution.call);
+  const names = new Names();
+  return {
+    title: 'warnWhenLost',
+    edits: [...returned, ...holders.flatMap((holder) => warnAt(holder, names))],
+    signatures: [spanOf(site.helper.fn)],
+  };
+}
+
+/** Null unless the helper always ends with the release, and no caller or type depends on its result. */
+function returnReply({ call, helper, use }: Site): DraftEdit[] | null {
+  const statement = findAwaitingStatement(call);
+  if (!statement || !helper || helper.escape) return null;
+  const { fn, callers } = helper;
+  // The fix that merges a check into the command asks whether this one can follow.
+  const check = use.guard?.removable ? use.guard.branch : statement;
+  const last = statementsIn(fn.body)?.at(-1);
+  const endsWithRelease =
+    (last === statement || last === check) &&
+    nodesOfType(fn.body, 'ReturnStatement').every((exit) => !exit.argument && contains(check, exit));
+  const isResultFree =
+    familyOf(fn).types.length <= 1 &&
+    !findOtherDeclaration(fn) &&
+    callers.every((one) => isDropped(one.call));
+  if (!endsWithRelease || !isResultFree) return null;
+  const type = fn.returnType?.typeAnnotation;
+  return [...(type ? [replace(type, 'Promise<unknown>')] : []), prepend(statement, 'return ')];
+}
+
+function warnAt(holder: Site, names: Names): DraftEdit[] {
+  const { call } = holder;
+  const needed = matchHeldFlagAt(holder);
+  const flag = needed && writeHeldFlag(needed, names);
+  const writeTest = (name: string): string => (flag ? `${flag.name} && ` : '') + writeIsFailure(call, name);
+  return [
+    ...(flag?.edits ?? []),
+    ...checkReply(names, call, 'released', writeLossWarning(call, null), writeTest),
+  ];
+}
