@@ -51,9 +51,12 @@ export function followPrecaution(call: Node, runs: FixedRuns): Output {
   const findsNoKey = ({ callStack: calls, effects }: Command): boolean =>
     calls.includes(call) && effects.every(({ keyState }) => !keyState);
   const path = listUndisturbedPaths(runs).find(({ commands }) => commands.some(findsNoKey));
-  const command = path?.commands.find(findsNoKey);
-  const key = command?.effects[0]?.key;
-  if (!path || !key) return 'notFollowed';
+  const key = path?.commands.find(findsNoKey)?.effects[0]?.key;
+  // The request may look at the key first, and then leave a free one alone.
+  const command = path?.commands.find(({ effects }) =>
+    effects.some((one) => !one.keyState && one.key.id === key?.id),
+  );
+  if (!path || !key || !command) return 'notFollowed';
   const free = execute(path.context, { ...pinBranches(path).plan, absent: { at: command.number, key } });
   // A check in the client may take an unknown token for null, and pass. So its other side is run too.
   const check = free.run.branches.find(({ eventIndex }) => eventIndex === command.eventIndex + 1);
