@@ -28,7 +28,8 @@ type Hashes = Readonly<Record<string, string>>;
 /** `buildInfo` is tsc's own record, which a type check changes without changing the output. */
 type State = Readonly<Record<'inputs' | 'outputs' | 'buildInfo', Hashes>>;
 
-const NO_SOURCE = /\/(?:node_modules|dist)$|\.(?:vsix|tgz)$/;
+/** What installing, building and packing leave among the sources. A package's licence is a copy of the root's. */
+const NO_SOURCE = /\/(?:node_modules|dist|LICENSE)$|\.(?:vsix|tgz)$/;
 const isBuildInfo = (path: string): boolean => path.endsWith('.tsbuildinfo');
 
 function listFiles(root: string, paths: readonly string[], skips?: (path: string) => boolean): string[] {
@@ -47,8 +48,7 @@ const hashFiles = (root: string, files: readonly string[]): Hashes =>
 
 function hashInputs(root: string, stages: readonly Stage[]): Hashes {
   const inputs = [...new Set(stages.flatMap((stage) => stage.inputs))];
-  const outputs = stages.flatMap((stage) => stage.outputs);
-  const files = listFiles(root, inputs, (path) => NO_SOURCE.test(path) || outputs.includes(path));
+  const files = listFiles(root, inputs, (path) => NO_SOURCE.test(path));
   return hashFiles(root, files);
 }
 
