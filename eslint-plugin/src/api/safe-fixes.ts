@@ -3,8 +3,8 @@
  * its edits, so this analyses the result as the next check will. Only the end counts, because a step may leave a finding for the next.
  */
 import { CHANGES } from '../fixes/changes.js';
-import { mapRange } from '../fixes/plan/apply.js';
-import type { Fix } from '../fixes/result.js';
+import { isWithin, mapRange, placeEdits } from '../fixes/plan/apply.js';
+import type { FileChange, Fix } from '../fixes/result.js';
 import type { Finding } from '../project/records/index.js';
 import { overlaps } from '../support/spans.js';
 import type { Span } from '../support/types.js';
@@ -82,6 +82,16 @@ async function listFindings(project: Host, files: readonly FileToFix[]): Promise
   return findings;
 }
 
+/** Where some code may stand after a change. Removed code may have moved into any new text, as a release does into a `finally`. */
+function followChange(places: Span[], { path, edits }: FileChange): Span[] {
+  if (places.some((place) => place.path !== path)) return places;
+  const isRemoved = places.some(({ range }) => edits.some((edit) => isWithin(range, edit.range)));
+  return [
+    ...places.map(({ range }) => mapRange(range, edits)),
+    ...(isRemoved ? placeEdits(edits).map(({ placed }) => placed) : []),
+  ].map((range) => ({ path, range }));
+}
+
 /** A helper's finding is still the same when it passes to the callers that a fix could not move. */
 function omitKnown(
   findings: readonly Finding[],
@@ -89,12 +99,9 @@ function omitKnown(
   steps: readonly AppliedRewrite[],
 ): Finding[] {
   const changes = steps.flatMap(({ fix }) => fix.files);
-  const follow = ({ path, range }: Span): Span => ({
-    path,
-    range: changes.reduce((at, change) => (change.path === path ? mapRange(at, change.edits) : at), range),
-  });
+  const follow = (old: Span): Span[] => changes.reduce(followChange, [old]);
   const isSame = (finding: Finding, old: Finding): boolean =>
     (old.rule === finding.rule || isSameKind(old, finding)) &&
-    (finding.cause?.path === old.path || overlaps(follow(old), finding));
+    (finding.cause?.path === old.path || follow(old).some((place) => overlaps(place, finding)));
   return findings.filter((finding) => !known.some((old) => isSame(finding, old)));
 }

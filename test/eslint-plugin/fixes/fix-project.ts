@@ -22,6 +22,8 @@ export interface FixOptions {
   readonly only?: readonly string[] | undefined;
   /** Fixes as `eslint --fix` does: one file after the other, with no edit in any other, and in as many runs as it takes. */
   readonly singleFile?: boolean | undefined;
+  /** Gets each finding that is left although `check` has announced a safe fix for it. */
+  readonly onUnapplied?: (finding: Finding) => void;
   /** Gets the findings that have no fix, while their project still exists. */
   readonly onDeclined?: (project: Project, findings: readonly Finding[], locks: readonly Lock[]) => void;
 }
@@ -70,10 +72,13 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
     const paths = Object.keys(files).flatMap((name) => (languageOfFile(name) ? [join(root, name)] : []));
     const found = (await listFindings(project, paths, options)).map(inProject);
     const applied: Planned<Rewrite>[] = [];
+    const chosen: Rewrite[] = [];
     const apply = async (among: readonly string[]): Promise<void> => {
       const choose = async (finding: Finding): Promise<Rewrite | null> => {
         const fix = isSelected(finding, options) ? await planFix(project, finding, options) : null;
-        return fix && mayApply(fix, options) ? fix : null;
+        if (!fix || !mayApply(fix, options)) return null;
+        chosen.push(fix);
+        return fix;
       };
       const targets = among.map((path) => ({ path, explicit: false }));
       const isGuarded = !options.singleFile && !options.only && (options.apply ?? 'safe') === 'safe';
@@ -105,10 +110,36 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
       declined.map((one) => ({ ...one, path: join(root, one.path) })),
       locks,
     );
+    // Without a chosen fix, `left` has the very plans that `check` announces.
+    if (options.onUnapplied && chosen.length > 0)
+      (await listUnapplied(root, { found, applied, left })).forEach(options.onUnapplied);
     return { files, found, applied, left, locks };
   } finally {
     rmSync(root, { recursive: true, force: true });
   }
+}
+
+const describeRewrite = ({ id, files }: Rewrite): string =>
+  [id, ...files.map(({ path }) => path).sort()].join();
+
+/** Asks a new project, because the files on disk are still the unfixed ones. */
+async function listUnapplied(
+  root: string,
+  { found, applied, left }: Pick<Fixed, 'applied' | 'found' | 'left'>,
+): Promise<Finding[]> {
+  const project = createProject({ root });
+  const unapplied: Finding[] = [];
+  for (const finding of found) {
+    const isAlike = ({ path, within, messageId }: Finding): boolean =>
+      path === finding.path && within === finding.within && messageId === finding.messageId;
+    if (left.filter(isAlike).length < found.filter(isAlike).length) continue;
+    const announced = await project.previewFix({ ...finding, path: join(root, finding.path) });
+    if (announced.kind !== 'safe') continue;
+    // A helper keeps its finding if the fix can move only some of its callers.
+    if (!applied.some(({ fix }) => describeRewrite(fix) === describeRewrite(announced)))
+      unapplied.push(finding);
+  }
+  return unapplied;
 }
 
 async function listFindings(project: Project, paths: string[], options: FixOptions): Promise<Finding[]> {
