@@ -27,3 +27,4 @@ export {
 } from './spares-successor/token-holders.js';
 export { needsRenewalToWrite } from './protection/unrenewed-lease.js';
 export { listUnmatchedReleases } from './result/homes.js';
+export { mayDelete } from './releases/scripts.js';

@@ -2,7 +2,6 @@
 import { REASONS } from '../fixes/reasons.js';
 import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.js';
 import type { Fix } from '../fixes/result.js';
-import type { FileLock } from '../locks/index.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { pageOf } from '../support/page.js';
 import { escapeRegExp } from '../support/regexp.js';
@@ -47,8 +46,8 @@ export const adviseByHand = (reason?: Text): Text =>
 const REPAIR = '{{repair}}';
 
 /** Completes the advice for one finding. */
-export function withRepair(advice: Text, messageId: string, lock?: FileLock): Text {
-  const repair = advice.en.includes(REPAIR) ? summarizeRepair(messageId, lock) : null;
+export function withRepair(advice: Text, report: Parameters<typeof summarizeRepair>[0]): Text {
+  const repair = advice.en.includes(REPAIR) ? summarizeRepair(report) : null;
   return inBoth((language) => advice[language].replace(REPAIR, () => repair?.[language] ?? ''));
 }
 

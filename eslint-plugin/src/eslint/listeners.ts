@@ -162,7 +162,7 @@ function checkCode(run: RuleRun, model: Model, file: OpenFile, options: RuleOpti
     const { advice, ...offer } = isHidden
       ? {}
       : model.trackPlan(file, () => offerFix({ ...report, file }, context.sourceCode));
-    const byHand = advice && withRepair(advice, report.messageId, report.lock);
+    const byHand = advice && withRepair(advice, report);
     return { node: report.node, ...describe(run, report, byHand), ...offer };
   });
 }
@@ -172,7 +172,7 @@ function checkLua(run: RuleRun): object[] {
   const script = { path: linted.path, text: context.sourceCode.text, config: linted.config };
   const messages = runLuaRule(rule, script.text, script.path).filter((each) => isEnabled(run, each));
   return omitAcceptedInScript(rule, messages, script).map((message) =>
-    describe(run, message, withRepair(adviseByHand(), message.messageId)),
+    describe(run, message, withRepair(adviseByHand(), message)),
   );
 }
 

@@ -73,6 +73,18 @@ export const REASONS = {
     en: "a package's type declares the lock's methods, and that package would pass no token: make one object for each acquire, and keep a random token in it",
     zh: '锁的方法由某个包的类型声明，而那个包不会传入令牌：请为每次加锁创建一个对象，并把随机令牌保存在其中',
   },
+  ownerSwitch: {
+    en: 'this argument lets a caller skip the owner check: move that case to a function such as `forceRelease`',
+    zh: '调用方可以通过这个参数跳过持有者检查：请把这种情况移到 `forceRelease` 这样的函数里',
+  },
+  scriptDialect: {
+    en: 'a script call does not list its keys and arguments as the installed library expects: correct it by hand',
+    zh: '有一处脚本调用没有按已安装的库所要求的写法列出键和参数：请手动改正它',
+  },
+  tokenAsKey: {
+    en: 'the release is given the token in place of the key: pass it what the acquire was given',
+    zh: '释放锁时本该传键的位置传入了令牌：请传入加锁时使用的那个参数',
+  },
   tokenNotHandedOut: {
     en: 'the function that acquires here neither takes nor returns a token, so no caller could pass one to the release or renewal: return the token, and pass it there',
     zh: '在这里加锁的函数既不接收也不返回令牌，调用方因此无法把它传给释放或续期：请返回令牌，再传过去',

@@ -1,5 +1,5 @@
 /** Options that a client silently ignores or refuses, since they are spelled for another library. */
-import { isFunction } from 'lockproof-engine/syntax';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import {
   packagesOf,
   type ClientLibrary,
@@ -19,6 +19,7 @@ import type { FileFacts } from '../semantic/redis/file.js';
 import { importOf, resolve } from '../semantic/resolution/values.js';
 import type { Locks } from './index.js';
 import { asParameter } from '../semantic/syntax/functions.js';
+import { listProperties } from '../semantic/syntax/inputs.js';
 import { FILE } from '../semantic/reach.js';
 import { hasType } from '../semantic/types/infer.js';
 import { fileOf, importsReach } from '../semantic/sources.js';
@@ -119,17 +120,15 @@ export const SCRIPT_CALLS: Readonly<
   upstash: (keys, args) => `[${keys.join(', ')}], [${args.join(', ')}]`,
 };
 
-/** The form that each type of second argument of `eval` indicates. */
-const SHAPES: Readonly<Record<string, ScriptForm>> = { Literal: 'count', ObjectExpression: 'object' };
-
 /** The form of an `eval` or `evalSha` call. */
 function scriptFormOf({ op, call, queued }: RedisCommand): ScriptForm | null {
   const [, second, third] = call.arguments;
   if (op !== 'script' || queued || !second || !/^eval(?:sha)?$/i.test(calleeName(call) ?? '')) return null;
   // `eval(script, 0)` has no keys in any form.
   if (call.arguments.length === 2 && second.type === 'Literal') return null;
+  if (resolve(second).type === 'ObjectExpression') return 'object';
   const shape = unwrap(second);
-  if (shape.type !== 'ArrayExpression') return SHAPES[shape.type] ?? null;
+  if (shape.type !== 'ArrayExpression') return shape.type === 'Literal' ? 'count' : null;
   if (startsWithCount(shape)) return 'count';
   // A first item that is not known to be text may be the count, unless it stands alone before the arguments.
   const [first, another] = shape.elements;
@@ -140,6 +139,26 @@ function scriptFormOf({ op, call, queued }: RedisCommand): ScriptForm | null {
 const scriptDialectOf = (command: RedisCommand): ClientLibrary | null =>
   libraryOfScriptForm(scriptFormOf(command));
 
+const SCRIPT_OPTIONS = new Map<string, 'arguments' | 'keys'>([
+  ['args', 'arguments'],
+  ['arguments', 'arguments'],
+  ['argv', 'arguments'],
+  ['keys', 'keys'],
+]);
+
+export const scriptOptionMeantBy = (name: string | null): 'arguments' | 'keys' | undefined =>
+  SCRIPT_OPTIONS.get(name?.toLowerCase() ?? '');
+
+/** True for `{ KEYS, ARGV }`: node-redis reads only `keys` and `arguments`. */
+function misnamesOperands({
+  call: {
+    arguments: [, options],
+  },
+}: RedisCommand): boolean {
+  const names = (listProperties(options && resolve(options)) ?? []).map(propertyName);
+  return names.map(scriptOptionMeantBy).some((meant) => !!meant && !names.includes(meant));
+}
+
 /** The client's library, if a script call passes its keys in another library's form. */
 export function foreignScriptCall(
   filename: string,
@@ -149,7 +168,7 @@ export function foreignScriptCall(
   const written = scriptDialectOf(command);
   if (!written || !command.receiver) return null;
   const library = locks.libraryAt(command.call);
-  if (!library || !SCRIPT_CALLS[library] || written === library) return null;
+  if (!library || !SCRIPT_CALLS[library] || (written === library && !misnamesOperands(command))) return null;
   return library !== 'node-redis' || nameModernNodeRedis(filename, command.receiver) ? library : null;
 }
 

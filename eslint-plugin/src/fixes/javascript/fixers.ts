@@ -27,7 +27,8 @@ import {
   warnWhenLost,
 } from './local/lease-loss.js';
 import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/libraries.js';
-import { addNx, passKeysAsArray, respellOptions, respellScriptKeys } from './local/options.js';
+import { addNx, passKeysAsArray, respellOptions } from './local/options.js';
+import { assertScriptsCanBeRespelt, respellScriptCall } from './local/script-call.js';
 import { awaitRelease, canAwait, catchRejection, correctUnit } from './ordering/expressions.js';
 import { releaseAfterCommit } from './ordering/release-after-commit.js';
 import { releaseInFinally } from './ordering/release-in-finally.js';
@@ -163,6 +164,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   otherDialect: {
     write: atCommand((command, { file }) => {
       const mismatch = mismatchOf(file.path, command, file.locks());
+      assertScriptsCanBeRespelt(file, command.call);
       return mismatch && respellOptions(command, mismatch);
     }),
   },
@@ -171,7 +173,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   otherScriptKeys: {
     write: atCommand((command, { file }) => {
       const library = foreignScriptCall(file.path, command, file.locks());
-      return library && respellScriptKeys(command, library);
+      return library && respellScriptCall(command, library);
     }),
   },
   outdatedLock: {

@@ -7,6 +7,7 @@ import { idOfLocation } from '../../project/verdict/fragments.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import { overlaps } from '../../support/spans.js';
 import { isScript } from '../../workspace/languages.js';
+import { findOwnerSwitch } from '../javascript/atomic/owner-switch.js';
 import { rewriteAcquire } from './acquire.js';
 import { writeGuard } from './guard.js';
 import {
@@ -23,7 +24,7 @@ import { findChecked, type Read } from './readers.js';
 import { findStoredOwner, type Site } from './sites.js';
 import { giveUp, writeDisableComment, type Step, type Subject } from './step.js';
 import { changesOwner, isCheckedInClient, needsToken, rewritesAcquire } from './summary.js';
-import { homeOf, isSpelledAlike, replace, rewrite } from './syntax.js';
+import { copyOf, homeOf, isSpelledAlike, replace, rewrite } from './syntax.js';
 import { STEPS } from './texts.js';
 import { chooseExample, listExpiries, listStepsInWords } from './words.js';
 import type { StepWriter } from './writer.js';
@@ -55,6 +56,13 @@ export function writeCommandSteps(writer: StepWriter): void {
     writer.add({ text: STEPS.useMutex, places: races, code: writeDisableComment(races) });
   } else if (isScript(findings[0].path)) {
     const lock = describeLock(writer, commands);
+    const [ownerSwitch] = lock.blind.flatMap(({ call, record }) =>
+      record.role === 'release' ? (findOwnerSwitch(call) ?? []) : [],
+    );
+    if (ownerSwitch) {
+      writer.say(STEPS.splitForced, [ownerSwitch], { name: copyOf(ownerSwitch) });
+      return;
+    }
     writer.fallback.push(...listStepsInWords(subject, lock), ...closing);
     writer.example = chooseExample(subject, lock);
     writeCode(writer, lock);

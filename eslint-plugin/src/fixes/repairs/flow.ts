@@ -1,5 +1,5 @@
 /** The repairs of the code around a lock's commands: where the work stops, and where the release stands. */
-import { contains, isJump } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsInFunction, contains, isJump, isLoop } from 'lockproof-engine/syntax';
 import type { Finding } from '../../project/records/index.js';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import { replyNode } from '../../semantic/redis/commands.js';
@@ -19,8 +19,10 @@ import { block, copyOf, HOLE, homeOf, insert, isInScopeAt } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 import { findAwaitingStatement } from '../javascript/command/match/reply.js';
+import { listTriesAround } from '../javascript/command/unhandled.js';
 
 const THROW_BUSY = "throw new Error('The lock is busy');";
+const THROW_LOST = "throw new Error('The lock was lost');";
 const WORK = `// ${HOLE}`;
 
 /** Only a command's reply is known to be falsy after a failure. A helper may return an object. */
@@ -54,25 +56,40 @@ function insertFinally(release: CallExpression, place: Node, offset = place.rang
   return insert(place, offset, `${block('try', [WORK])} ${block('finally', [cleanUp])}\n`);
 }
 
+/** Starts the block after the test of the acquire's reply, where only the holder is left. */
+function guardWork(writer: StepWriter, acquire: CallExpression, release: CallExpression): void {
+  const retries = ancestorsInFunction(acquire).findLast((node) => isLoop(node) && !contains(node, release));
+  const test = testsOf(acquire).find(
+    ({ node }) =>
+      isCondition(node) && functionOf(node) === functionOf(acquire) && !(retries && contains(retries, node)),
+  );
+  if (retries && !test) {
+    writer.say(STEPS.guardAfterRetries, [retries]);
+    return;
+  }
+  const statement = statementOf(test?.node ?? acquire) ?? giveUp('no statement');
+  // With the release in a branch of the acquire's test, that branch is the holder's.
+  const branches = statement.type === 'IfStatement' ? [statement.consequent, statement.alternate] : [];
+  const branch = branches.find((one) => one && contains(one, release));
+  if (branch && branch.type !== 'BlockStatement') giveUp('no block');
+  const [place, offset] = branch ? [branch, branch.range[0] + 1] : [statement, statement.range[1]];
+  writer.write(insertFinally(release, place, offset), STEPS.guardWork);
+}
+
 export function releaseOnEveryExit(writer: StepWriter): void {
   const { findings } = writer.subject;
   const { acquire, release } = findings[0].written ?? {};
-  if (isScript(findings[0].path)) {
-    const acquired = writer.callAt(acquire);
-    // The block starts after the test of the reply, where only the holder is left.
-    const test = testsOf(acquired).find(
-      ({ node }) => isCondition(node) && functionOf(node) === functionOf(acquired),
-    );
-    const statement = statementOf(test?.node ?? acquired) ?? giveUp('no statement');
-    const call = writer.callAt(release);
-    // With the release in a branch of the acquire's test, that branch is the holder's.
-    const branch =
-      statement.type === 'IfStatement' && contains(statement.consequent, call) ? statement.consequent : null;
-    if (branch && branch.type !== 'BlockStatement') giveUp('no block');
-    const [place, offset] = branch ? [branch, branch.range[0] + 1] : [statement, statement.range[1]];
-    writer.write(insertFinally(call, place, offset), STEPS.guardWork);
-  } else writer.say(STEPS.guardInWords, [acquire]);
+  if (isScript(findings[0].path)) guardWork(writer, writer.callAt(acquire), writer.callAt(release));
+  else writer.say(STEPS.guardInWords, [acquire]);
   writer.add({ text: STEPS.removeReleases, places: [release], code: writeDisableComment(findings) });
+}
+
+export function releaseOnFailure(writer: StepWriter): void {
+  const { findings } = writer.subject;
+  for (const finding of findings)
+    if (finding.messageId === 'throwsLocked') writer.say(STEPS.releaseInCatch, [finding.counterpart]);
+    else writer.say(STEPS.releaseBeforeExit, [finding]);
+  writer.add({ text: STEPS.unlessKept, places: findings, code: writeDisableComment(findings) });
 }
 
 export function releaseAfterCommit(writer: StepWriter): void {
@@ -107,6 +124,15 @@ export function stopOnLoss(writer: StepWriter): void {
     return;
   }
   const acquire = writer.callAt(finding.written?.acquire);
+  // The work waits for such a renewal, so it needs no signal.
+  if (functionOf(renewal) === functionOf(acquire) && findAwaitingStatement(renewal)) {
+    const handlers = listTriesAround(renewal).flatMap(({ block: work, handler }) =>
+      handler && !contains(work, acquire) && !alwaysExits(handler.body) ? handler : [],
+    );
+    writer.write(check([THROW_LOST]), STEPS.testRenewal);
+    writer.say(STEPS.passLossThrough, handlers);
+    return;
+  }
   const [home, statement] = [homeOf(acquire), firstCommonStatement([acquire, renewal])];
   if (!home || !statement?.parent || !contains(home, statement)) giveUp('a renewal in another function');
   const name = writer.names.declare(statement.parent, 'lost', 'lockLost');

@@ -1,7 +1,6 @@
 /** What to write for findings without an automatic fix. Its steps are checked as changes of the user's files, but cost no run. */
 import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import type { FileLock } from '../../locks/index.js';
 import { idOfLocation } from '../../project/verdict/fragments.js';
 import type { Model } from '../../project/interfaces.js';
 import type { Location, StoredValue, WrittenCommand } from '../../project/records/index.js';
@@ -13,7 +12,9 @@ import { fill, inLanguage, type Text } from '../../support/text.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { languageOfFile } from '../../workspace/languages.js';
+import { isReleasedLater } from '../javascript/ordering/later-release.js';
 import type { Reason } from '../reasons.js';
+import type { FixRequest } from '../request.js';
 import { FOREIGN_STYLE } from './quote.js';
 import { writeDisableComment, type Step, type Subject } from './step.js';
 import { chooseRepair } from './table.js';
@@ -48,8 +49,11 @@ const DECISIONS: ReadonlySet<string> = new Set<Reason>([
   'disabled',
   'followsWrite',
   'noMemory',
+  'ownerSwitch',
   'planFailed',
+  'scriptDialect',
   'scriptFallback',
+  'tokenAsKey',
   'tooManyLocks',
   'unknownDuration',
   'unknownWork',
@@ -95,13 +99,17 @@ export function writeRepair(
     uses: locks.flatMap(({ uses }) => uses),
     messageIds: findings.map(({ messageId }) => messageId),
     lifetime: joinLifetimes(locks.map(({ lifetime }) => ({ lifetime, depth: 0 }))),
+    isReleasedLater() {
+      const { acquire, release } = findings[0].written ?? {};
+      return attempt(() => isReleasedLater(writer.callAt(acquire), writer.callAt(release))) === true;
+    },
     ...describeValue(locks.flatMap(({ written }) => written)),
     style: styles.find(({ library }) => library) ?? styles[0] ?? FOREIGN_STYLE,
   };
+  const writer = new StepWriter(model, subject);
   const row = chooseRepair(subject);
   if (!row) return null;
   // A search that is too large, or a file that has changed, also leaves no code.
-  const writer = new StepWriter(model, subject);
   const written = attempt(() => {
     if (languageOfFile(findings[0].path) !== 'lua') row.steps?.(writer);
     return writer.finish();
@@ -140,10 +148,16 @@ function toLocation(place: Location | Node): Location | null {
 }
 
 /** The summary alone, for a host that has one finding and its file's lock. */
-export const summarizeRepair = (messageId: string, lock: FileLock | undefined): Text | null =>
+export const summarizeRepair = ({
+  messageId,
+  lock,
+  finding,
+}: Pick<FixRequest, 'finding' | 'lock' | 'messageId'>): Text | null =>
   chooseRepair({
     messageIds: [messageId, ...(lock?.token.lifetime === 'shared' ? ['sharedToken'] : [])],
     lifetime: lock?.lifetime ?? 'section',
+    isReleasedLater: () =>
+      isReleasedLater(finding?.details?.acquire ?? lock?.acquire?.call, finding?.details?.release),
     ...describeValue(listWritten(lock?.commands ?? [])),
   })?.summary ?? null;
 

@@ -16,6 +16,8 @@ import { languageOfFile } from '../../workspace/languages.js';
 export interface Situation {
   readonly messageIds: readonly string[];
   readonly lifetime: Lifetime;
+  /** True if the function that acquires returns with its lock, as one does that releases in a callback. */
+  readonly isReleasedLater: () => boolean;
   /** Null if the acquire is unknown. */
   readonly value: StoredValue['kind'] | null;
   /** True if a script compares the value already, or if the lock is a field of a hash, whose readers are not searched for. */

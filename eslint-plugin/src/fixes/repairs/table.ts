@@ -9,6 +9,7 @@ import {
   checkHoldFirst,
   releaseAfterCommit,
   releaseOnEveryExit,
+  releaseOnFailure,
   renewDuringWork,
   stopOnLoss,
   stopWhenRefused,
@@ -40,6 +41,14 @@ const FINALLY = row(
   'release in one place that every exit passes',
   '在所有退出路径都会经过的一处释放',
   releaseOnEveryExit,
+);
+
+/** For a lock that outlives the function which acquires it. A `finally` would end it after a success too. */
+const ON_FAILURE = row(
+  'releaseOnFailure',
+  'also release where the request fails or gives up, and keep the release that ends the lock later',
+  '在请求失败或放弃的地方也释放锁，并保留之后结束这把锁的那次释放',
+  releaseOnFailure,
 );
 
 const REFUSAL = row(
@@ -116,8 +125,8 @@ const OF_DEFECTS: Readonly<Record<Defect, Row | 'commands'>> = {
   droppedRenewal: LOSS,
   endlessRenewal: row(
     'clearTimer',
-    'clear the timer in the `finally` that releases',
-    '在释放锁的 `finally` 里清除定时器',
+    'clear the timer wherever the lock is released',
+    '在释放锁的每个地方清除定时器',
   ),
   errorCountsAsAcquired: row(
     'failClosed',
@@ -220,8 +229,8 @@ const OF_DEFECTS: Readonly<Record<Defect, Row | 'commands'>> = {
   staleRead: row('readUnderLock', 'read the data after the acquire', '在加锁之后再读取数据'),
   swallowedLoss: row(
     'passLossOn',
-    'rethrow the error, or in a timer abort a signal that the work tests before its first write',
-    '重新抛出该错误；如果在定时器里，则触发一个信号，由工作代码在第一次写入之前检查',
+    'rethrow the error, or if it cannot reach the work, abort a signal that the work tests before its first write',
+    '重新抛出该错误；如果错误传不到工作代码，则触发一个信号，由工作代码在第一次写入之前检查',
   ),
   throwsLocked: FINALLY,
   timestampTtl: row(
@@ -311,6 +320,8 @@ const BY_MESSAGE = new Map(Object.entries({ ...OF_DEFECTS, ...OF_RULES }));
 export function chooseRepair(situation: Situation): Row | null {
   const [first = '', ...others] = situation.messageIds;
   const chosen = BY_MESSAGE.get(first) ?? null;
+  const skipsRelease = chosen === FINALLY && first !== 'neverReleased';
+  if (skipsRelease && (situation.lifetime !== 'section' || situation.isReleasedLater())) return ON_FAILURE;
   // A release that compares a token does no harm in a request without the lock, so the repair of the commands covers that too.
   const isCovered = WITHOUT_LOCK.has(first) && others.some((id) => BY_MESSAGE.get(id) === 'commands');
   return chosen === 'commands' || isCovered

@@ -196,6 +196,27 @@ export const STEPS = {
     en: 'Directly after the acquire has succeeded, put the release in a `finally` around all the work, or in a `defer`.',
     zh: '加锁成功后，立即用 `finally` 包住全部工作并在其中释放，或者用 `defer` 释放。',
   },
+  guardAfterRetries: {
+    en: 'After this loop of attempts, stop unless one has succeeded. Then put the release in a `finally` around all the work.',
+    zh: '在这个重试循环之后，没有加锁成功就终止。然后用 `finally` 包住全部工作，并在其中释放。',
+  },
+  releaseInCatch: {
+    en: 'Catch the errors of this call, and of the others that run before the lock is handed on. Release there, and rethrow.',
+    zh: '捕获这次调用的错误，以及在锁被移交之前执行的其他调用的错误。在那里释放锁，然后重新抛出。',
+  },
+  releaseBeforeExit: { en: 'Release before this exit.', zh: '从这里退出之前先释放锁。' },
+  unlessKept: {
+    en: 'If this path is meant to keep the lock, leave its code as it is, and write this above the line instead.',
+    zh: '如果这条路径有意保留锁，请保持它的代码不变，改为在这一行上方写这条注释。',
+  },
+  splitForced: {
+    en: 'With `{{name}}`, a caller can skip the owner check. Move that case to a function whose name says so, such as `forceRelease`, where it keeps its plain DEL. Then check again.',
+    zh: '调用方可以通过 `{{name}}` 跳过持有者检查。请把这种情况移到名称能表明用途的函数里，例如 `forceRelease`，并在那里保留普通的 DEL。然后重新检查。',
+  },
+  passLossThrough: {
+    en: 'This `catch` would swallow that error, and the work would go on. Rethrow it here, or leave the function instead of throwing.',
+    zh: '这个 `catch` 会吞掉该错误，工作仍会继续。请在这里重新抛出它，或者不抛错误而直接退出函数。',
+  },
   removeReleases: {
     en: 'Remove the releases that this replaces. If a path is meant to keep the lock, leave its code as it is, and write this above its reported line instead.',
     zh: '删掉被它取代的那些释放。如果某条路径有意保留锁，请保持它的代码不变，改为在被报告的行上方写这条注释。',
@@ -214,8 +235,8 @@ export const STEPS = {
     zh: '在这一行上方创建一个信号，续期代码和工作代码都要能访问它。',
   },
   abortSignal: {
-    en: 'Abort it when a renewal fails, and wherever else the timer finds the lock gone or catches an error.',
-    zh: '续期失败时触发它；定时器在其他地方发现锁已不在或捕获到错误时，也都要触发它。',
+    en: 'Abort it when a renewal fails, and wherever else the renewing code finds the lock gone or catches an error.',
+    zh: '续期失败时触发它；续期代码在其他地方发现锁已不在或捕获到错误时，也都要触发它。',
   },
   testSignal: {
     en: 'In the work, call `{{call}}` before the first write that cannot be undone. A later test would leave the work half done.',

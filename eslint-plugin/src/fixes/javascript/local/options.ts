@@ -1,6 +1,6 @@
 /** Fixes for the options and arguments of one command. */
 import { dialectOf, libraryOfSpelling, type ClientLibrary } from 'lockproof-engine/clients';
-import { SCRIPT_CALLS, type Mismatch } from '../../../locks/dialects.js';
+import type { Mismatch } from '../../../locks/dialects.js';
 import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { clientOf } from '../../../semantic/redis/clients.js';
@@ -43,7 +43,7 @@ export function writeLockOptions(
   return `{ nx: true, ${option.toLowerCase()}: ${ttl} }`;
 }
 
-function replaceArguments(call: CallExpression, from: number, code: string): DraftEdit {
+export function replaceArguments(call: CallExpression, from: number, code: string): DraftEdit {
   const [first, last] = [call.arguments[from], call.arguments.at(-1)];
   return first && last
     ? replaceRange(call, [first.range[0], last.range[1]], code)
@@ -72,15 +72,6 @@ export function respellOptions(
   if (hidden) return null;
   const options = writeLockOptions(call, right, ttl.unit, ttl.node);
   return { title: 'otherSpelling', edits: [replaceArguments(call, 2, options)] };
-}
-
-export function respellScriptKeys(
-  { call, receiver, keys, args }: RedisCommand,
-  library: ClientLibrary,
-): Draft | null {
-  assertDeclaredAsProvided(receiver);
-  const code = keys.length > 0 && SCRIPT_CALLS[library]?.(keys.map(textOf), args.map(textOf));
-  return code ? { title: 'otherSpelling', edits: [replaceArguments(call, 1, code)] } : null;
 }
 
 export const passKeysAsArray = ({ call }: RedisCommand): Draft => ({

@@ -1,12 +1,15 @@
 /** Finds the form in which one release or renewal can be made atomic. A form is plain data, and holds every decision for its writer. */
 import { findForceTest } from 'lockproof-engine';
-import { isPaired } from '../../../../project/description/sites/index.js';
+import { isAcquire, isPaired, withCallers } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { deletesAmongOtherWork } from '../../../../project/description/uses/roles.js';
 import { functionOf } from '../../../../semantic/syntax/ast.js';
 import { isPresenceAt } from '../../../../semantic/flow/reply-uses.js';
-import { textOf } from '../../../../semantic/sources.js';
+import { resolve } from '../../../../semantic/resolution/values.js';
+import { nodesIn, textOf } from '../../../../semantic/sources.js';
 import { decline } from '../../../plan/draft.js';
+import { findOwnerSwitch } from '../../atomic/owner-switch.js';
+import { followsFromKey } from '../../token/plan.js';
 import { mayBeList } from '../operands.js';
 import type { TokenRef } from '../token-ref.js';
 import { answersCallback, matchCallback, matchQueued, type ScriptInPlace } from './in-place.js';
@@ -26,6 +29,11 @@ export function matchCommand(
   if (command.op !== 'script' && isFallbackOfScript(call)) decline('scriptFallback', call);
   if (use.hasOptionalCheck) decline('optionalCheck', call);
   const site = context.all.find((one) => one.call === call);
+  // A check that stays passes on the value that it has read, whoever owns it.
+  const calls = context.read || use.isAtomic ? [] : site ? withCallers(site).map((one) => one.call) : [call];
+  const ownerSwitch = use.role === 'release' && calls.map(findOwnerSwitch).find(Boolean);
+  if (ownerSwitch) decline('ownerSwitch', ownerSwitch);
+  if (isKeyMadeOfToken(use, token, context)) decline('tokenAsKey', call);
   const isInRequest = !!site && isPaired(site);
   if (deletesAmongOtherWork(command, key)) decline('unreadScript', call);
   const keepsCheck = !!context.read;
@@ -41,6 +49,16 @@ export function matchCommand(
     ...matchPlainCommand({ ...use, command: { ...command, keys: [key] } }, token, context),
     otherKeys,
   };
+}
+
+/** True if the token has reached the command in the place of its key. Its acquire then has another key. */
+function isKeyMadeOfToken({ key }: JavaScriptUse, token: TokenRef, { all }: LockContext): boolean {
+  const value = [key, resolve(key)].flatMap(nodesIn).find((node) => textOf(node) === token.text) ?? null;
+  return (
+    !!value &&
+    followsFromKey({ key, value }) &&
+    all.some((site) => isAcquire(site) && !followsFromKey(site.use))
+  );
 }
 
 /** True in the branch for a missing token. */
