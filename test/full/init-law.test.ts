@@ -6,7 +6,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { project } from '../runtime/cli/project.js';
 import { INIT, install, root, run, writeProject } from './support.js';
 
-const LOCK = `export async function pay(redis, id, work) {
+const LOCK = `import { Redis } from 'ioredis';
+
+const redis = new Redis({ lazyConnect: true });
+
+export async function pay(id, work) {
   const key = \`pay:lock:\${id}\`;
   if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
   try {
@@ -52,7 +56,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'a service with Prettier, an older OpenTelemetry, and TypeScript that ESLint skips': {
     manager: 'npm',
     manifest: {
-      dependencies: { '@opentelemetry/api': '~1.8.0' },
+      dependencies: { '@opentelemetry/api': '~1.8.0', ioredis: '5' },
       devDependencies: { eslint: '9', prettier: '3' },
     },
     files: {
@@ -128,6 +132,7 @@ function create({ folder = '.', manifest, files, lint, format = 'true' }: Case):
     type: 'module',
     exports: './src/pay.js',
     scripts,
+    dependencies: { ioredis: '5' },
   };
   const all: Record<string, string | object> = {
     '.gitignore': 'node_modules\n*.tgz\n',

@@ -83,6 +83,12 @@ test.each([
   expect(read(root, 'eslint.config.js').includes('lockproof')).toBe(isEdited);
 });
 
+test("a package gets no configuration that would hide the workspace's", async () => {
+  const root = project([], { ...WORKSPACE, 'lockproof.config.json': '{}' });
+  expect(await init(join(root, 'api'))).toMatchObject({ code: 0 });
+  expect(existsSync(join(root, 'api/lockproof.config.json'))).toBe(false);
+});
+
 test('a published package gains no local dependency from init, a fix or the editor', async () => {
   const manifest = '{"name":"jobs","files":["a.js"],"devDependencies":{"lockproof":"file:lockproof.tgz"}}';
   const cwd = project([], { 'package.json': manifest, 'a.js': WRONG });

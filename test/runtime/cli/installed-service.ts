@@ -42,7 +42,7 @@ redis.disconnect();
 export const createService = (): string =>
   project([], {
     'package.json': JSON.stringify({ name: 'seats', type: 'module', dependencies: { ioredis: '5.11.1' } }),
-    '.npmrc': 'audit=false\nfund=false\nprefer-offline=true\nallow-git=root\n',
+    '.npmrc': 'audit=false\nfund=false\nprefer-offline=true\nallow-git=root\nloglevel=warn\n',
     'service.js': SERVICE,
     'typed.ts': WRONG.replace('key, work', 'key: string, work: () => Promise<void>'),
   });

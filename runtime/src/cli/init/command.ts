@@ -79,7 +79,7 @@ async function choosePlan(
   let plan = await planConfig(model, process.cwd(), sources, { replacesPreset: call.values.ci ?? false });
   if (plan.after !== plan.before && (await wouldFailOtherPackages(plan, call, model))) {
     call.terminal.say(`${call.texts.init.sharedConfig(relativePath(plan.path))}\n`);
-    plan = planOwnConfig(resolve(model.CONFIG_FILE));
+    plan = planOwnConfig(model, process.cwd());
   }
   const { after } = plan;
   return after === null || after === plan.before

@@ -54,7 +54,7 @@ export async function planConfig(
   const declaresEslint = folders.some((each) => /"eslint"\s*:/.test(readOrEmpty(join(each, 'package.json'))));
   const usesEslint =
     findPackage('eslint') !== null && (declaresEslint || !!find('flat') || !!find('eslintrc'));
-  if (plugin === undefined || !usesEslint) return planOwnConfig(join(folder, model.CONFIG_FILE));
+  if (plugin === undefined || !usesEslint) return planOwnConfig(model, folder);
   const parse = (path: string, text: string): Node[] => model.parse(path, text).body as unknown as Node[];
   const update = (text: string): Edit[] | null => (replacesPreset ? switchPreset(text) : []);
 
@@ -78,7 +78,7 @@ export async function planConfig(
         : editEslintrc(eslintrc, text, (code) => parse('eslintrc.cjs', code)),
     );
   }
-  if (hasLintSetup(folder)) return planOwnConfig(join(folder, model.CONFIG_FILE));
+  if (hasLintSetup(folder)) return planOwnConfig(model, folder);
   return { path: join(folder, 'eslint.config.mjs'), eslint, before: null, after: newConfig(plugin, PRESET) };
 }
 
@@ -111,7 +111,10 @@ function switchPreset(text: string): Edit[] | null {
     : null;
 }
 
-export function planOwnConfig(path: string): ConfigPlan {
+/** Only the nearest file counts, so a new one in a package would hide the workspace's settings and its baseline. */
+export function planOwnConfig({ CONFIG_FILE }: Model, folder: string): ConfigPlan {
+  const outer = ancestorsOf(folder, findInstallRoot(folder).root).map((each) => join(each, CONFIG_FILE));
+  const path = outer.find(existsSync) ?? join(folder, CONFIG_FILE);
   const before = existsSync(path) ? readFileSync(path, 'utf8') : null;
   const config = { $schema: findSchema(), preset: 'recommended', exclude: [], rules: {} };
   return { path, eslint: null, before, after: before ?? `${JSON.stringify(config, null, 2)}\n` };

@@ -49,7 +49,7 @@ export async function runInstall(
 
 /** Warnings, and the lines with which npm frames a cause. */
 const NO_CAUSE =
-  /^(?:npm )?warn|^npm (?:error|ERR!)\s*(?:$|code |path |errno |syscall |node_modules\/|While resolving|A complete log|.*(?::|from the root project)$)/i;
+  /^(?:npm )?warn|^npm (?:error|ERR!)\s*(?:\d*$|code |path |errno |syscall |node_modules\/|While resolving|A complete log|.*(?::|from the root project)$)/i;
 
 /** Heuristic: the first lines that speak of an error, or else the last ones. */
 function findCause(lines: readonly string[]): string {
