@@ -30,7 +30,7 @@ export function verifyExtent(
   return [
     ...writes.map((write): Caveat => ({ change: 'writesState', at: spanBeforeFix(write) })),
     ...outputs.map((site): Caveat => ({ change: 'printsWithoutRace', at: spanBeforeFix(site) })),
-    ...verifyPrecautions(subject, verifiers),
+    ...verifyPrecautions(subject, draft, verifiers),
   ];
 }
 
@@ -86,13 +86,15 @@ const isOwnLocal = (target: Node): boolean =>
   bindingOf(target)?.scope.variableScope.block === functionOf(target);
 
 /** Runs each request that sends an edited release as a precaution, in whichever file. */
-function verifyPrecautions({ file, lock }: Subject, verifiers: Verifiers): Caveat[] {
+function verifyPrecautions({ file, lock }: Subject, { moved }: Draft, verifiers: Verifiers): Caveat[] {
   const [own] = verifiers.changed;
   if (!lock || !own) return [];
   const isEdited = (site: Site): boolean =>
     chainOf(site).some(({ call }) => own.fixed.isInEditedFunction(call));
   const all = searchSites(file, lock);
-  return all
+  // The move of one request leaves a blind command to the others.
+  const compared = all.filter(({ use }) => !moved || use.value);
+  return compared
     .flatMap((release) => listPrecautions(release, { file, all }))
     .filter(isEdited)
     .flatMap(({ call, inner, use }) => {

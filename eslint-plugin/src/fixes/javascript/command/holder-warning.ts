@@ -35,7 +35,7 @@ export function warnInHolders(release: Node, file: OpenFile, lock: FileLock): Dr
   if (!site || !precaution) return null;
   const holders = site.helper?.callers.filter(isPaired) ?? [];
   const returned = returnReply(site);
-  if (!site.helper || !returned || holders.some(({ partners }) => partners.length === 0))
+  if (!site.helper || !returned || holders.some((one) => listPrecautions(one, { file, all }).length > 0))
     decline('sharedWithPrecaution', precaution.call);
   const names = new Names();
   return {
