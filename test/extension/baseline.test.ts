@@ -3,6 +3,8 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { DiagnosticSeverity } from 'vscode-languageserver/node';
+import { writeImport, writeLock } from '../../scripts/surface/faulty-helpers.js';
+import { FILE, writeRecorded } from '../runtime/cli/baseline-project.js';
 import { GATE, GATE_IMPORT, USES } from '../runtime/cli/gate-project.js';
 import { check } from '../runtime/cli/lockproof.js';
 import type { OpenDocument } from './support/open-document.js';
@@ -49,3 +51,17 @@ it('shows recorded findings as hints with their fixes, and new ones as problems'
   await changeOnDisk('known.json', '{ "version": 2, "findings": [] }');
   await expect.poll(() => levelsIn(helper), { timeout: 60_000 }).toContain(ERROR);
 });
+
+it.each(['0.6.0', 'this version'] as const)(
+  'underlines only the new caller of a wrapper that drops its work, with a baseline of %s',
+  async (release) => {
+    const { folder, open, write } = createWorkspace(server, writeRecorded('droppedWork', release));
+    await check(folder, '--no-eslint-config', '--baseline', FILE);
+    write('lockproof.config.json', `{ "baseline": "${FILE}" }`);
+    write('app/pay.js', writeImport('droppedWork') + writeLock('droppedWork', 'pay'));
+    const countProblems = async (file: string) =>
+      (await levelsIn(await open(file))).filter((level) => level !== HINT).length;
+    expect(await countProblems('app/pay.js')).toBe(1);
+    for (const file of ['lib/locks.js', 'app/ship.js']) expect(await countProblems(file)).toBe(0);
+  },
+);

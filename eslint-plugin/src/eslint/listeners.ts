@@ -14,7 +14,7 @@ import {
   type RuleOptions,
 } from '../rules/define-rule.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
-import { resolveRule } from '../rules/presets.js';
+import { resolveRule } from '../rules/levels.js';
 import { once } from '../support/once.js';
 import { fill, inLanguage, type Text, type Texts } from '../support/text.js';
 import { attempt } from '../workspace/errors.js';

@@ -19,5 +19,3 @@ export const presetRules = (preset: Preset): Record<string, Level | [Level, Rule
 
 export const presetSettings = (preset: Preset): { minConfidence: 'likely' } | null =>
   preset === 'recommended' ? null : { minConfidence: 'likely' };
-
-export { resolveRule } from './levels.js';

@@ -1,39 +1,14 @@
 /** A baseline accepts the locks that it has recorded and no others, however the project changes afterwards. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { ESLint, type Linter } from 'eslint';
-import lockproof from 'eslint-plugin-lockproof';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { format } from 'prettier';
 import { describe, expect, test } from 'vitest';
+import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.js';
+import { FILE, record } from './baseline-project.js';
 import { CLIENT, GATE, GATE_IMPORT, inline, USES } from './gate-project.js';
 import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.js';
 import { check, checkJson } from './lockproof.js';
-import { LINTER, project } from './project.js';
-
-const FILE = 'known.json';
-
-async function record(files: Record<string, string>, ...flags: string[]) {
-  const cwd = project([...LINTER, 'lockproof'], {
-    ...files,
-    'lockproof.config.json': `{ "baseline": "${FILE}" }`,
-  });
-  await check(cwd, '--baseline', FILE, ...flags);
-  const overrideConfig = [lockproof.configs.typescript, lockproof.configs.ci] as Linter.Config[];
-  return {
-    cwd,
-    read: (name: string): string => readFileSync(join(cwd, name), 'utf8'),
-    write: (name: string, text: string): void => {
-      writeFileSync(join(cwd, name), text);
-    },
-    lint: async (path = '.') => {
-      const results = await new ESLint({ cwd, overrideConfigFile: true, overrideConfig }).lintFiles(path);
-      return results.flatMap(({ filePath, messages }) =>
-        messages.map((each) => ({ ...each, file: basename(filePath) })),
-      );
-    },
-  };
-}
 
 describe('a recorded helper', () => {
   test.each(Object.entries(USES))('fails on a new %s, with one message', async (kind, use) => {
@@ -98,6 +73,22 @@ describe('a recorded helper', () => {
     expect(await check(cwd)).toMatchObject({ code });
   });
 
+  test('whose finding is in a function without a lock fails only on the new uses that take one', async () => {
+    const files = writeProject('timeout');
+    const helper = files['lib/locks.js']?.replace(
+      /await (Promise.race.*)([^]*)/,
+      'await inTime(work);$2export const inTime = (work) => $1',
+    );
+    const { cwd, write } = await record({ ...files, 'lib/locks.js': helper ?? '' });
+    write(
+      'app/pay.js',
+      "import { inTime } from '../lib/locks.js';\nexport const pay = (db) => inTime(() => db.save());",
+    );
+    expect(await check(cwd)).toMatchObject({ code: 0 });
+    write('app/pay.js', writeImport('timeout') + writeLock('timeout', 'pay'));
+    expect(await check(cwd)).toMatchObject({ code: 1 });
+  });
+
   test('accepts namesakes, and unresolved calls that pass a token', async () => {
     const { cwd, write } = await record({ 'locks.js': OPTIONAL });
     write('car.js', 'export const park = (door, side) => door.lock(side);\n');
@@ -136,10 +127,12 @@ describe('a baseline without references', () => {
 
   test.each([
     ['a promise in its helper', 'wait(key)'],
-    ['a wrapper', 'Promise.resolve(lock(key))'],
+    ["a package's wrapper", '(await to(lock(key)))[1]'],
   ])('accepts a lock that goes through %s, unless it has recorded one', async (_, acquire) => {
     const use = (name: string): string =>
-      IMPORT.replace('{', '{ wait,') + section(name).replace('lock(key)', acquire);
+      "import to from 'await-to-js';\n" +
+      IMPORT.replace('{', '{ wait,') +
+      section(name).replace('lock(key)', acquire);
     const { cwd, read, write, lint } = await record({
       'locks.js': `${PLAIN}export const wait = (key) => new Promise(async (done) => done(await lock(key)));`,
       'bill.ts': use('bill'),

@@ -1,7 +1,7 @@
 /** Compares the locks that go through a helper's finding with those that its baseline entry has recorded. */
 import type { HelperReference } from '../../project/records/index.js';
 import { groupBy } from '../../support/groups.js';
-import { matchesGlob } from '../../support/regexp.js';
+import { exactKeysFirst, mayBeSameKey } from './keys.js';
 
 export interface Caller {
   readonly file: string;
@@ -19,11 +19,10 @@ export function isCaller(value: unknown): value is Caller {
 export const isInSameFunction = ({ file, within }: Caller, call: HelperReference): boolean =>
   file === call.path && within === call.within;
 
-/** One release may know a part of a key that is a hole to another, or the whole key. */
-export const mayBeSameKey = (a: string | null, b: string | null): boolean =>
-  a === null || b === null || matchesGlob(a, b) || matchesGlob(b, a);
+export const mayBeRecordOf = (caller: Caller, call: HelperReference): boolean =>
+  isInSameFunction(caller, call) && mayBeSameKey(caller.key, call.keyPattern);
 
-export const isRecordOf = (caller: Caller, call: HelperReference): boolean =>
+const isRecordOf = (caller: Caller, call: HelperReference): boolean =>
   isInSameFunction(caller, call) && caller.key === call.keyPattern;
 
 /**
@@ -39,15 +38,14 @@ export function claimCallers(
     !stillAcquires(caller) && !calls.some((call) => isRecordOf(caller, call));
   const isRenamed: typeof isRecordOf = (caller, { path, keyPattern }) =>
     caller.file === path && keyPattern !== null && caller.key === keyPattern && isGone(caller);
-  const hasVaguerKey: typeof isRecordOf = (caller, call) =>
-    isInSameFunction(caller, call) && mayBeSameKey(caller.key, call.keyPattern);
+  const records = exactKeysFirst(recorded);
   const byLock = groupBy(calls, ({ anchor, keyPattern }) => [anchor.path, anchor.range, keyPattern].join());
   const claimed = new Set<Caller>();
   let locks = [...byLock.values()].sort((a, b) => b.length - a.length);
   // Unchanged locks claim their records first, so that the new one is named.
-  for (const matches of [isRecordOf, isRenamed, hasVaguerKey])
+  for (const matches of [isRecordOf, mayBeRecordOf, isRenamed])
     locks = locks.filter((lock) => {
-      const free = recorded.filter(
+      const free = records.filter(
         (caller) => !claimed.has(caller) && lock.some((call) => matches(caller, call)),
       );
       for (const caller of free.slice(0, lock.length)) claimed.add(caller);

@@ -1,15 +1,18 @@
 /** Describes the findings of a run in the terms of a baseline's entries. */
 import { listHelperCallers } from '../../project/helpers/helper-callers.js';
+import type { LockReference } from '../../project/helpers/lock-references.js';
 import type {
   Finding,
   HelperCall,
   HelperReference,
   Location,
   LockFragment,
+  Role,
 } from '../../project/records/index.js';
 import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
 import type { Caller } from './callers.js';
+import type { FormerReport } from './former-reports.js';
 import type { Span } from '../../support/types.js';
 
 interface Quote {
@@ -43,6 +46,8 @@ export interface Candidate {
   readonly calls: readonly HelperCall[];
   /** The key as written, if the finding is at one of its lock's commands. */
   readonly keyText: string | undefined;
+  /** True for a finding such as one at a wrapper's work. No command that changes the key is sent through it, so it has no `calls`. */
+  readonly isBesideCommands: boolean;
 }
 
 export interface Findings<Item = QuotedFinding> {
@@ -50,22 +55,32 @@ export interface Findings<Item = QuotedFinding> {
   /** The locks of the same files. */
   readonly fragments: readonly Pick<LockFragment, 'helperCalls' | 'key' | 'keyPattern' | 'uses'>[];
   /** The references in those files to the helper that has a finding. Without it, only the calls that runs have followed count. */
-  readonly referencesTo?: (finding: BareFinding) => readonly HelperReference[];
+  readonly referencesTo?: (finding: BareFinding) => readonly LockReference[];
   /** True if the release that recorded some callers may have missed the calls of a lock. */
   readonly mayHaveBeenUnseen?: (lock: readonly HelperCall[], recorded: readonly Caller[]) => boolean;
+  /** Where 0.6.0 has reported a rule's faults in a file. */
+  readonly listFormerReports?: (path: string, rule: string) => readonly FormerReport[];
 }
 
-/** Leaves out the references that a run has followed without coming to the finding. */
-export function listReferences(
+/** The references whose locks have the finding. Each use of a helper has one that lies beside its commands. */
+export const listReferences = (result: Findings, candidate: Candidate): readonly HelperReference[] =>
+  candidate.isBesideCommands
+    ? (result.referencesTo?.(candidate.finding) ?? [])
+    : listReferencesToCommand(result, candidate);
+
+/** Leaves out the references that a run has followed without sending a command through the finding. */
+export function listReferencesToCommand(
   { fragments, referencesTo }: Findings,
   { finding, calls }: Candidate,
 ): HelperReference[] {
   const isAmong = (others: readonly HelperCall[], reference: HelperReference): boolean =>
     others.some((call) => isSamePlace(call, reference));
-  return (referencesTo?.(finding) ?? []).filter(
-    (reference) =>
-      isAmong(calls, reference) || !fragments.some(({ helperCalls }) => isAmong(helperCalls, reference)),
-  );
+  return (referencesTo?.(finding) ?? [])
+    .filter(({ onlyTakesLock }) => !onlyTakesLock)
+    .filter(
+      (reference) =>
+        isAmong(calls, reference) || !fragments.some(({ helperCalls }) => isAmong(helperCalls, reference)),
+    );
 }
 
 export const isSamePlace = (a: Span, b: Span): boolean =>
@@ -80,6 +95,8 @@ export const acquires = ({ fragments }: Findings, { file, key, within }: Caller)
       uses.some((use) => use.role === 'acquire' && use.path === file && use.within === within),
   );
 
+const READS: ReadonlySet<Role> = new Set(['compareOwner', 'readValue', 'testExists']);
+
 export function listCandidates({ findings, fragments }: Findings): Candidate[] {
   const usesIn = groupBy(
     fragments.flatMap(({ key, uses }) => uses.map((use) => ({ key, use }))),
@@ -91,13 +108,17 @@ export function listCandidates({ findings, fragments }: Findings): Candidate[] {
       .flatMap((call) => call.reaches.map(({ path }) => ({ call, path }))),
     ({ path }) => path,
   );
-  return findings.map((finding) => ({
-    finding,
-    code: normalize(finding.code),
-    expression: normalize(finding.expression),
-    calls: listHelperCallers(finding, callsInto.get(finding.path)?.map(({ call }) => call) ?? []),
-    keyText: usesIn
-      .get(finding.path)
-      ?.find(({ use }) => use.callStack.some((call) => overlaps(call, finding)))?.key,
-  }));
+  return findings.map((finding) => {
+    const commands = (usesIn.get(finding.path) ?? []).filter(({ use }) =>
+      use.callStack.some((call) => overlaps(call, finding)),
+    );
+    return {
+      finding,
+      code: normalize(finding.code),
+      expression: normalize(finding.expression),
+      calls: listHelperCallers(finding, callsInto.get(finding.path)?.map(({ call }) => call) ?? []),
+      keyText: commands[0]?.key,
+      isBesideCommands: commands.every(({ use }) => READS.has(use.role)),
+    };
+  });
 }

@@ -1,5 +1,6 @@
 /** Applies the baseline that `lockproof.config.json` names to one file, for the hosts that do not analyse a whole project. */
 import { relative } from 'node:path';
+import { hasTrait, isTokenDefect } from 'lockproof-engine';
 import { mayUse } from '../../project/cache/source-file.js';
 import { listLockImporters } from '../../project/helpers/lock-importers.js';
 import { findReach, listLockReferences } from '../../project/helpers/lock-references.js';
@@ -10,6 +11,7 @@ import { ConfigError, recoverFrom } from '../../workspace/errors.js';
 import { containsWords } from '../../workspace/words.js';
 import { quoteCode, type BareFinding, type Findings } from './candidates.js';
 import { BaselineConflict, readBaseline, type Entry } from './format.js';
+import { listFormerReports } from './former-reports.js';
 import { subtractBaseline } from './subtract.js';
 import { mayStandFor } from './moved.js';
 import { mayHaveBeenUnseen } from './unseen-calls.js';
@@ -60,8 +62,16 @@ export const listUsedHelpers = (
     files.some((user) => users.has(user)) ? file : [],
   );
 
-const isAtPlaceOf = ({ file, messageId, within }: Entry, finding: BareFinding): boolean =>
-  file === finding.path && messageId === finding.messageId && within === finding.within;
+/** True if an entry is at a finding's place, and needs no entries at the callers to tell a new one. */
+function isWholeRecordOf(
+  { file, messageId, within, callers = [], references }: Entry,
+  finding: BareFinding,
+): boolean {
+  if (file !== finding.path || messageId !== finding.messageId || within !== finding.within) return false;
+  const listsCallers =
+    !!references || callers.length > 0 || hasTrait(messageId, 'ofCommand') || isTokenDefect(messageId);
+  return listsCallers || hasTrait(messageId, 'keepsExclusion');
+}
 
 /** The files in which an earlier release may have recorded one of these findings of helpers. */
 export const listFormerPlaces = (
@@ -70,7 +80,7 @@ export const listFormerPlaces = (
   findings: readonly BareFinding[],
 ): string[] =>
   findings
-    .filter((finding) => !entries.some((entry) => isAtPlaceOf(entry, finding)))
+    .filter((finding) => !entries.some((entry) => isWholeRecordOf(entry, finding)))
     .flatMap((finding) =>
       entries
         .filter((entry) => mayStandFor(entry, finding))
@@ -131,6 +141,7 @@ function findAccepted(model: Model, path: string, results: FileResults): Accepta
         fragments,
         referencesTo,
         mayHaveBeenUnseen: (lock, callers) => mayHaveBeenUnseen(model, lock, callers),
+        listFormerReports: (file, rule) => listFormerReports(model, file, rule),
         analysed: recorded,
       },
       entries,

@@ -17,6 +17,8 @@ import { isCaller, type Caller } from './callers.js';
 import { listCandidates, listReferences, type Findings } from './candidates.js';
 
 const VERSION = 2;
+/** Earlier releases refuse a higher version, and a merge mixes entries, so each entry says how complete its lists are. */
+const REVISION = 1;
 
 /** Absent in entries of earlier releases. */
 export interface LockName {
@@ -37,6 +39,8 @@ export interface Entry extends LockName {
   readonly callers?: readonly Caller[];
   /** Every reference to the helper, whether or not a run has followed it. Absent in entries of 0.6.0 and earlier. */
   readonly references?: readonly Caller[];
+  /** Absent in entries of 0.7.0 and earlier, which lack the followed uses of a finding beside the commands, and know fewer keys. */
+  readonly revision?: number;
   count: number;
 }
 
@@ -168,7 +172,10 @@ export function formatBaseline(file: string, result: Findings): string {
     const { finding, expression, calls } = candidate;
     const { path, rule, messageId, code, keyPattern: key, within } = finding;
     const callers = calls.map(record);
-    const references = result.referencesTo && { references: listReferences(result, candidate).map(record) };
+    const references = result.referencesTo && {
+      references: listReferences(result, candidate).map(record),
+      revision: REVISION,
+    };
     const entry = {
       file: nameOf(path),
       rule,

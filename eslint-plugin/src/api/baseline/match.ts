@@ -10,7 +10,7 @@ import {
   type QuotedFinding,
 } from './candidates.js';
 import type { Entry, LockName } from './format.js';
-import { mayBeSameKey } from './callers.js';
+import { exactKeysFirst, mayBeSameKey } from './keys.js';
 
 /** The key survives renamed functions, so the function counts only where a key is partly unknown, or is that of one of a helper's callers. */
 function isSameLock({ key, within }: LockName, { finding, calls }: Candidate): boolean {
@@ -28,7 +28,7 @@ function isSameCommand(entry: Entry, { finding, calls, keyText }: Candidate): bo
   if (keyText === undefined || !isSamePlace || (entry.messageId ?? finding.messageId) !== finding.messageId)
     return false;
   return (
-    (!!entry.key && entry.key === finding.keyPattern) ||
+    (!!entry.key && !!finding.keyPattern && mayBeSameKey(entry.key, finding.keyPattern)) ||
     (entry.expression ?? entry.code).includes(normalize(keyText))
   );
 }
@@ -45,7 +45,7 @@ const MATCHERS: readonly ((entry: Entry, finding: Candidate) => boolean)[] = [
 
 /** An entry is claimed at most `count` times. */
 export function matchEntries(result: Findings, entries: readonly Entry[]): Map<Candidate, Entry> {
-  const left = entries.map((entry) => ({ ...entry, code: normalize(entry.code), entry }));
+  const left = exactKeysFirst(entries).map((entry) => ({ ...entry, code: normalize(entry.code), entry }));
   const groups = groupBy(left, ({ rule, file }) => rule + file);
   const matched = new Map<Candidate, Entry>();
   const claim = (candidate: Candidate, rules: readonly string[], fits: (entry: Entry) => boolean): void => {

@@ -1,13 +1,17 @@
 /** What `check` asks of a project to apply, record and prune a baseline. */
-import { listLockReferences } from '../../project/helpers/lock-references.js';
-import type { HelperCall, HelperReference } from '../../project/records/index.js';
+import { listLockImporters } from '../../project/helpers/lock-importers.js';
+import { listLockReferences, type LockReference } from '../../project/helpers/lock-references.js';
+import type { HelperCall, Use } from '../../project/records/index.js';
 import { RULE_PREFIX } from '../../rules/prefix.js';
 import { RULE_DEFINITIONS } from '../../rules/index.js';
 import { resolveRule } from '../../rules/levels.js';
 import type { Session } from '../session.js';
+import { summarizeFile } from '../summarize.js';
 import type { BareFinding } from './candidates.js';
 import { listFormerPlaces, listUsedHelpers } from './configured.js';
+import { findDoubt, type Analysis, type Doubt } from './doubts.js';
 import type { Entry } from './format.js';
+import { listFormerReports, type FormerReport } from './former-reports.js';
 import { mayHaveBeenUnseen } from './unseen-calls.js';
 import type { Caller } from './callers.js';
 
@@ -21,7 +25,7 @@ export class BaselineQueries {
   listReferences(
     finding: Pick<BareFinding, 'messageId' | 'path' | 'range'>,
     among: ReadonlySet<string>,
-  ): HelperReference[] {
+  ): LockReference[] {
     return this.session.runNow(finding.path, {}, () =>
       listLockReferences(this.session.model, finding, among),
     );
@@ -33,6 +37,21 @@ export class BaselineQueries {
 
   listFormerPlaces(entries: readonly Entry[], findings: readonly BareFinding[]): Promise<string[]> {
     return this.session.runBeside(() => listFormerPlaces(this.session.model, entries, findings));
+  }
+
+  listFormerReports(path: string, rule: string): FormerReport[] {
+    return this.session.runNow(path, {}, () => listFormerReports(this.session.model, path, rule));
+  }
+
+  listLockImporters(path: string): readonly string[] {
+    return this.session.runNow(path, {}, () => listLockImporters(this.session.model, path));
+  }
+
+  /** Null if a complete analysis shows that an unused record is of no further use. */
+  findDoubt(entry: Entry, record: Caller | Entry, undecided: readonly Use[]): Promise<Doubt | null> {
+    const { session } = this;
+    const summaryOf: Analysis['summaryOf'] = (path) => summarizeFile(session.requestFor(path));
+    return session.runBeside(() => findDoubt({ model: session.model, summaryOf, undecided }, entry, record));
   }
 
   mayHaveBeenUnseen(lock: readonly HelperCall[], recorded: readonly Caller[]): boolean {

@@ -3,34 +3,30 @@ import type { HelperReference } from '../../project/records/index.js';
 import { RULE_PREFIX } from '../../rules/prefix.js';
 import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
-import { claimCallers, isInSameFunction, isRecordOf, type Caller } from './callers.js';
-import {
-  acquires,
-  isSamePlace,
-  listCandidates,
-  listReferences,
-  type Candidate,
-  type Findings,
-  type QuotedFinding,
-} from './candidates.js';
+import type { Caller } from './callers.js';
+import { listCandidates, type Candidate, type Findings, type QuotedFinding } from './candidates.js';
 import type { Entry, Unused } from './format.js';
 import { matchEntries } from './match.js';
 import { claimAtCallers } from './moved.js';
+import { compareCallers, type ComparedCallers } from './new-calls.js';
 
 /** The findings that the baseline lacks, each with no call, and a helper's recorded ones with the calls that it lacks. */
 type Fresh = ReadonlyMap<QuotedFinding, readonly HelperReference[]>;
 
 /** A finding that has claimed an entry. */
-interface Accepted extends Candidate {
+interface Accepted extends Candidate, ComparedCallers {
   readonly entry: Entry;
-  /** The callers and references of the entry that still occur. */
-  readonly claimed: readonly Caller[];
-  readonly newCalls: readonly HelperReference[];
+}
+
+interface Checked extends Findings {
+  readonly analysed: readonly string[];
+  /** False if the entry's rule is off in its file. */
+  readonly isChecked?: (entry: Entry) => boolean;
 }
 
 /** Only entries of the analysed files, and of the `rules` that ran, can count as repaired. */
 export function subtractBaseline(
-  result: Findings & { readonly analysed: readonly string[]; readonly isChecked?: (entry: Entry) => boolean },
+  result: Checked,
   entries: readonly Entry[],
   rules?: readonly string[],
 ): { fresh: Fresh; repaired: number; unused: Unused } {
@@ -62,7 +58,7 @@ export function subtractBaseline(
 
 /** Two faults of a helper may have shown as one at a caller, so both may claim its entry. */
 function acceptByCallers(
-  result: Findings,
+  result: Checked,
   entries: readonly Entry[],
   accepted: readonly Accepted[],
 ): Accepted[] {
@@ -70,45 +66,24 @@ function acceptByCallers(
   const free = entries
     .filter(({ references }) => !references)
     .flatMap((entry) => Array.from({ length: entry.count - (claimed.get(entry)?.length ?? 0) }, () => entry));
-  const findings = result.findings.filter((finding) => !accepted.some((each) => each.finding === finding));
+  // An old entry of a finding beside the commands lists no callers, so only their own entries can tell a new one.
+  const settled = new Set(
+    accepted
+      .filter(
+        ({ entry, isBesideCommands, calls }) => !!entry.references || !isBesideCommands || calls.length > 0,
+      )
+      .map(({ finding }) => finding),
+  );
+  const findings = result.findings.filter((finding) => !settled.has(finding));
   return listCandidates({ ...result, findings }).flatMap((candidate) => {
     const { claims, newCalls } = claimAtCallers(result, candidate, free);
-    return claims.map((entry) => ({ ...candidate, entry, claimed: entry.callers ?? [], newCalls }));
+    return claims.map((entry) => ({
+      ...candidate,
+      entry,
+      claimed: entry.callers ?? [],
+      newCalls: newCalls.filter(({ path }) => result.isChecked?.({ ...entry, file: path }) !== false),
+    }));
   });
-}
-
-/** Which calls a run follows depends on the release, so unchanged code must pass whichever list its call was recorded in. */
-function compareCallers(
-  result: Findings,
-  candidate: Candidate,
-  { file, callers, references }: Entry,
-  entries: readonly Entry[],
-): Pick<Accepted, 'claimed' | 'newCalls'> {
-  if (!callers) return { claimed: [], newCalls: [] };
-  const stillAcquires = (caller: Caller): boolean => acquires(result, caller);
-  const present = references ? listReferences(result, candidate) : [];
-  const followed = claimCallers(candidate.calls, callers, stillAcquires);
-  const written = claimCallers(present, references ?? [], stillAcquires);
-  const wasUnfollowed = (call: HelperReference): boolean => {
-    if (callers.some((caller) => isInSameFunction(caller, call))) return false;
-    if (references)
-      return present.some((each) => isSamePlace(each, call) && !written.newCalls.includes(each));
-    // An entry without references may know the lock by its call of another helper of the file.
-    const beside = entries.flatMap((other) => (other.file === file ? (other.callers ?? []) : []));
-    if (beside.some((caller) => isRecordOf(caller, call))) return true;
-    const lock = result.fragments
-      .flatMap(({ helperCalls }) => helperCalls)
-      .filter(({ anchor }) => isSamePlace(anchor, call.anchor));
-    const outside = beside.filter((caller) => caller.file !== file);
-    return !!result.mayHaveBeenUnseen?.(lock, outside);
-  };
-  return {
-    claimed: [...followed.claimed, ...written.claimed],
-    newCalls: [
-      ...followed.newCalls.filter((call) => !wasUnfollowed(call)),
-      ...written.newCalls.filter((each) => !candidate.calls.some((call) => isSamePlace(each, call))),
-    ],
-  };
 }
 
 function findFresh(

@@ -1,14 +1,19 @@
 /**
  * An entry of 0.6.0 or earlier lists only the calls that its release has followed, and unchanged code has to pass although runs now
- * follow more. They have gained on indirect ways to a command: through a `new Promise`, a wrapper as in `to(lock(key))`, or a function
- * that a package has made. The entry cannot tell an old lock of that kind from a new one, so it accepts both.
+ * follow more. They have gained on indirect ways to a command: through a `new Promise`, a function that a package has made, or a
+ * package that gets the acquire's reply, as in `to(lock(key))`. The entry cannot tell an old lock of that kind from a new one, so it
+ * accepts both.
  */
+import { roleOf } from 'lockproof-engine';
 import { calledName } from 'lockproof-engine/syntax';
 import { findNode } from '../../project/helpers/uses.js';
 import type { Model } from '../../project/interfaces.js';
+import { idOfNode } from '../../project/verdict/caller-runs.js';
 import { callsByName } from '../../semantic/redis/file.js';
 import { targetOf } from '../../semantic/resolution/definitions.js';
-import { trySearch } from '../../semantic/sources.js';
+import { importOf } from '../../semantic/resolution/values.js';
+import { calledOn, isCallOf } from '../../semantic/syntax/ast.js';
+import { fileOf, trySearch } from '../../semantic/sources.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import type { Node, Program, Span } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
@@ -16,8 +21,24 @@ import type { Caller } from './callers.js';
 import type { HelperCall } from '../../project/records/index.js';
 import { isInvocation } from '../../semantic/syntax/functions.js';
 
-const isIndirect = (call: Node): boolean =>
-  call.type !== 'CallExpression' || isInvocation(call.parent) || !trySearch(() => targetOf(call.callee));
+/** Names the indirect way of a call, by its kind or by its package. Null for a direct call. */
+function findIndirectWay(model: Model, call: Node): string | null {
+  if (call.type !== 'CallExpression') return call.type;
+  const callee = (isCallOf(call, ['apply', 'call']) && calledOn(call)) || call.callee;
+  if (!trySearch(() => targetOf(call.callee) ?? targetOf(callee))) return 'unknown function';
+  const wrapper = isInvocation(call.parent) ? importOf(call.parent.callee) : null;
+  return wrapper && !releasesLock(model, call) ? wrapper.module : null;
+}
+
+/** No run needs the result of `withLock(…)` or `unlock(key)` to follow the lock. */
+const releasesLock = (model: Model, call: Node): boolean =>
+  !!model
+    .open(fileOf(call).path)
+    ?.locks()
+    .commands.some(
+      ({ command, effect }) =>
+        roleOf(command, effect) === 'release' && command.callStack.map(idOfNode).includes(idOfNode(call)),
+    );
 
 /**
  * True for a lock with such a way, unless a recorded caller shows that the release could follow it.
@@ -35,13 +56,18 @@ export function mayHaveBeenUnseen(
     const program = programOf(path);
     return program ? findNode(program, range) : [];
   };
-  const hasRecordedTwin = (call: Node): boolean =>
+  const hasRecordedTwin = (call: Node, way: string): boolean =>
     recorded.some(({ file, within }) => {
       const program = programOf(file);
       const twins =
         program && call.type === 'CallExpression' ? callsByName(program).get(calledName(call)) : [];
-      return twins?.some((twin) => (placeOf(twin).names[0] ?? null) === within && isIndirect(twin));
+      return twins?.some(
+        (twin) => (placeOf(twin).names[0] ?? null) === within && findIndirectWay(model, twin) === way,
+      );
     });
   const inHelpers = recorded.length > 0 ? [] : lock.flatMap(({ reaches }) => reaches.slice(1));
-  return [...lock, ...inHelpers].flatMap(nodeAt).some((call) => isIndirect(call) && !hasRecordedTwin(call));
+  return [...lock, ...inHelpers].flatMap(nodeAt).some((call) => {
+    const way = findIndirectWay(model, call);
+    return way !== null && !hasRecordedTwin(call, way);
+  });
 }

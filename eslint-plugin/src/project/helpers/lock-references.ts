@@ -9,10 +9,10 @@ import { hasTrait, linkFile, type Helper } from 'lockproof-engine';
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { findForwardedInput, findOptionalToken } from '../../semantic/redis/optional-token.js';
-import { moduleNameOf, referencesTo } from '../../semantic/resolution/references.js';
+import { callersOf, moduleNameOf, referencesTo } from '../../semantic/resolution/references.js';
 import { mayName, mayRunNamesake } from '../../semantic/resolution/targets.js';
 import { resolve } from '../../semantic/resolution/values.js';
-import { fileOf, nodesIn, spanOf, trySearch } from '../../semantic/sources.js';
+import { fileOf, findFile, nodesIn, spanOf, trySearch } from '../../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../../semantic/strings/evaluate.js';
 import { findAnnotation } from '../../semantic/syntax/annotations.js';
 import {
@@ -39,7 +39,7 @@ import {
 import { argumentFor, inputOf, type Input } from '../../semantic/syntax/inputs.js';
 import { calledAs, placeOf } from '../../semantic/syntax/place.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';
-import { getOrInsert } from '../../support/groups.js';
+import { closureOf, getOrInsert } from '../../support/groups.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { defineQuery } from '../cache/queries.js';
@@ -48,8 +48,13 @@ import type { Finding, HelperReference } from '../records/index.js';
 import { askExporters, helpersReceivedBy } from './providers.js';
 import { findNode, findRun, listNamed, nodesOf, usesOf, type Extent } from './uses.js';
 import { targetOf } from '../../semantic/resolution/definitions.js';
-import { IMPORTS } from '../../semantic/reach.js';
+import { FILE, IMPORTS } from '../../semantic/reach.js';
 import { listSignatures, subtypesOf } from '../../semantic/types/contracts.js';
+
+export interface LockReference extends HelperReference {
+  /** Set if it leads to the finding only by taking the lock around it, as when the finding is a wrapper's call of its work. */
+  readonly onlyTakesLock?: true;
+}
 
 /**
  * The references whose locks may get two holders through a finding.
@@ -59,14 +64,25 @@ export function listLockReferences(
   model: Model,
   { path, range, messageId }: Pick<Finding, 'messageId' | 'path' | 'range'>,
   among: ReadonlySet<string>,
-): HelperReference[] {
+): LockReference[] {
   if (hasTrait(messageId, 'keepsExclusion') || !isSearched(model, path)) return [];
   const all = model.derive('lock references', `${range.join()} ${path}`, () => {
     const file = model.parse(path);
     if (file instanceof Error) return [];
     const site = findNode(file.sourceCode.ast, range);
     const token = trySearch(() => findOptionalToken(site));
-    return describeReferences(model, followOutwards(model, [site], token).references);
+    const { references } = followOutwards(model, [site], token);
+    const acquires = token || hasTrait(messageId, 'ofCommand') ? [] : listAcquiresAround(model, site);
+    const further = [...followOutwards(model, acquires, null).references].filter(
+      ([node]) => !references.has(node),
+    );
+    return [
+      ...describeReferences(model, references),
+      ...describeReferences(model, new Map(further)).map((each) => ({
+        ...each,
+        onlyTakesLock: true as const,
+      })),
+    ];
   });
   return all.filter((reference) => {
     if (!among.has(reference.path)) return false;
@@ -89,6 +105,23 @@ export const findReach = defineQuery('reach of helpers', (model, path: string, n
     names: Array.from(helpers, (helper) => calledAs(helper) ?? moduleNameOf(fileOf(helper).path)),
   };
 });
+
+/** The acquires of the innermost function around a site that has any. A function without one takes those of its callers in the file. */
+function listAcquiresAround(model: Model, site: Node): Node[] {
+  const { path, sourceCode } = fileOf(site);
+  const acquires = (model.open(path)?.locks().locks ?? [])
+    .flatMap(({ commands }) => commands)
+    .flatMap(({ command, effect }) => (effect.keyState?.acquire === command ? command.callStack : []))
+    .filter((call) => findFile(call)?.path === path)
+    .map((call) => findNode(sourceCode.ast, call.range));
+  const listOwn = (node: Node): Node[] =>
+    functionsAround(node)
+      .map((fn) => acquires.filter((call) => contains(fn, call)))
+      .find((own) => own.length > 0) ?? [];
+  const listCalls = (node: Node): Node[] =>
+    listOwn(node).length > 0 ? [] : functionsAround(node).flatMap((fn) => callersOf(fn, FILE).calls);
+  return [...new Set(closureOf([site], listCalls).flatMap(listOwn))];
+}
 
 const isSearched = (model: Model, path: string): boolean => isScript(path) && model.settingsFor(path).imports;
 

@@ -1,4 +1,4 @@
-/** Applies, records and prunes baselines. The plugin reads and matches them, for ESLint and the editor too. */
+/** Applies and records baselines. The plugin reads and matches them, for ESLint and the editor too. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { BaselineEntry } from 'eslint-plugin-lockproof/project';
@@ -6,8 +6,8 @@ import { groupBy } from '../groups.js';
 import { readOrEmpty, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
 import { writeInto } from '../project.js';
-import { analyzeFiles } from './pool.js';
-import { toSourceFile } from './related.js';
+import { analyzeRecordedFiles, listRecords } from './baseline-scope.js';
+import { createHiddenTest } from './hidden.js';
 import { findingId, type BaselineSummary, type CheckResult } from './result.js';
 import type { RunContext } from './run.js';
 import type { Selection } from './select.js';
@@ -44,8 +44,9 @@ export function findBaseline(paths: readonly string[], context: RunContext): Bas
   return entries ? { files: [baseline], entries } : null;
 }
 
-interface Comparison {
-  readonly files: Baseline['files'];
+export interface Comparison extends Baseline {
+  /** The checked, fixed and deleted files, whose records may be pruned. */
+  readonly scope: ReadonlySet<string>;
   /** Without the findings that the baseline accepts. */
   readonly result: CheckResult & { readonly baseline: BaselineSummary };
   readonly unused: Parameters<Model['pruneBaseline']>[1];
@@ -66,26 +67,15 @@ export async function applyBaseline(
   const baseline = findBaseline([...checked, ...result.findings.map(({ path }) => path)], context);
   if (!baseline) return null;
   const { files, entries } = baseline;
-  // A run over some files also needs the callers that have its helpers' entries, the recorded helpers that it uses, and the files
-  // that its fixes have changed.
-  const outside = entries.filter(({ file }) => !checked.has(file) && !selection.isLeftOut(file));
-  const formerPlaces = outside.length > 0 ? await baselines.listFormerPlaces(entries, result.findings) : [];
-  const further = new Set([
-    ...formerPlaces.filter((path) => outside.some(({ file }) => file === path)),
-    ...baselines.listUsedHelpers(outside, checked),
-    ...(result.plan?.sources ?? []).map(({ path }) => path),
-  ]);
-  const reports = await analyzeFiles(
-    [...further].filter((path) => !checked.has(path)).map(toSourceFile),
-    context,
-  );
+  const reports = await analyzeRecordedFiles(result, checked, entries, context);
   const shown = new Set(result.findings.map(findingId));
-  const others = reports
-    .flatMap(({ findings }) => findings)
-    .filter((finding) => !shown.has(findingId(finding)));
+  const others = [...result.hidden, ...reports.flatMap(({ findings }) => findings)].filter(
+    (finding) => !shown.has(findingId(finding)),
+  );
   const deleted = entries
-    .flatMap((entry) => [entry, ...(entry.callers ?? []), ...(entry.references ?? [])])
+    .flatMap(listRecords)
     .flatMap(({ file }) => (checked.has(file) || existsSync(file) ? [] : file));
+  const scope = new Set([...checked, ...deleted, ...(result.plan?.sources ?? []).map(({ path }) => path)]);
   const seen = new Set([
     ...checked,
     ...reports.flatMap(({ path, outcome }) => (outcome.status === 'analysed' ? path : [])),
@@ -96,49 +86,34 @@ export async function applyBaseline(
       fragments: [...result.fragments, ...reports.flatMap(({ locks }) => locks)],
       referencesTo: (finding) => baselines.listReferences(finding, seen),
       mayHaveBeenUnseen: (lock, recorded) => baselines.mayHaveBeenUnseen(lock, recorded),
-      analysed: [...seen, ...deleted],
+      listFormerReports: (path, rule) => baselines.listFormerReports(path, rule),
+      analysed: [...[...seen].filter((path) => !selection.isLeftOut(path)), ...deleted],
       isChecked: (entry) => baselines.isChecked(entry),
     },
     entries,
     options.rules,
   );
   const newlyUsed = others.filter((finding) => fresh.get(finding)?.some(({ path }) => checked.has(path)));
-  const findings = [...result.findings, ...newlyUsed].flatMap((finding) => {
-    const newCalls = fresh.get(finding);
-    if (!newCalls?.length) return newCalls ? finding : [];
-    const note = texts.check.newCallers([
-      ...new Set(newCalls.map(({ path, line }) => `${relativePath(path)}:${line}`)),
-    ]);
-    const lockId = shown.has(findingId(finding)) ? finding.lockId : null;
-    return { ...finding, lockId, message: finding.message + note, harm: finding.harm + note };
-  });
-  const old = result.findings.filter((finding) => !fresh.has(finding)).length;
+  const isHidden = await createHiddenTest(newlyUsed, selection, context);
+  const findings = [...result.findings, ...newlyUsed.filter((finding) => !isHidden(finding))].flatMap(
+    (finding) => {
+      if (fresh.get(finding)?.length === 0) return finding;
+      const newCalls = fresh.get(finding)?.filter(({ path }) => scope.has(path)) ?? [];
+      if (newCalls.length === 0) return [];
+      const note = texts.check.newCallers([
+        ...new Set(newCalls.map(({ path, line }) => `${relativePath(path)}:${line}`)),
+      ]);
+      const lockId = shown.has(findingId(finding)) ? finding.lockId : null;
+      return { ...finding, lockId, message: finding.message + note, harm: finding.harm + note };
+    },
+  );
+  const old = result.findings.length - findings.filter((finding) => shown.has(findingId(finding))).length;
   return {
-    files,
+    ...baseline,
+    scope,
     unused,
     result: { ...result, findings, baseline: { file: files.join(', '), written: null, old, repaired } },
   };
-}
-
-/**
- * @param before the comparison before a fix. What was unused then stays, since it may be meant for a run with another preset.
- */
-export async function pruneBaselines(
-  { files, unused, result }: Comparison,
-  before: Comparison | null,
-  context: RunContext,
-): Promise<BaselineSummary> {
-  const removed = new Map(
-    Array.from(unused, ([record, count]) => [record, Math.max(0, count - (before?.unused.get(record) ?? 0))]),
-  );
-  let summary = result.baseline;
-  for (const file of files) {
-    const text = context.model.pruneBaseline(file, removed);
-    if (text === null) continue;
-    await writeFormatted(file, text, context);
-    summary = { ...summary, pruned: true };
-  }
-  return summary;
 }
 
 export async function writeBaseline(
@@ -151,7 +126,11 @@ export async function writeBaseline(
 }
 
 /** A baseline is committed, so the project's Prettier or Biome checks it too. */
-async function writeFormatted(file: string, text: string, { model, options }: RunContext): Promise<void> {
+export async function writeFormatted(
+  file: string,
+  text: string,
+  { model, options }: RunContext,
+): Promise<void> {
   const change = { path: resolve(file), before: readOrEmpty(file), after: text, edits: [] };
   writeInto(file, options.trustsProject ? (await model.formatChange(change)).after : text);
 }

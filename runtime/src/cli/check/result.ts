@@ -66,6 +66,8 @@ export interface BaselineSummary {
   readonly repaired: number;
   /** Present if this run has removed records from the file. */
   readonly pruned?: true;
+  /** Why a prune has kept records that this run did not need. */
+  readonly kept?: readonly string[];
 }
 
 export interface CheckResult {

@@ -248,6 +248,24 @@ export const catalog = {
     en: (file: string) => `Removed from ${file} what no longer occurs. Commit the file.`,
     zh: (file) => `已从 ${file} 中删除不再出现的记录，请提交该文件。`,
   }),
+  baselineKept: message({
+    en: (reason: string) => `Kept baseline entries that may still be needed, because ${reason}.`,
+    zh: (reason) => `${reason}，因此保留了可能仍然需要的基线记录。`,
+  }),
+  pruneDoubts: {
+    missingImport: message({
+      en: (file: string) => `${file} imports a file that does not exist`,
+      zh: (file) => `${file} 导入的文件不存在`,
+    }),
+    undecided: message({
+      en: (file: string) => `a lock in ${file} could not be analysed completely`,
+      zh: (file) => `无法完整分析 ${file} 中的锁`,
+    }),
+    unread: message({
+      en: (file: string) => `${file} could not be read or parsed`,
+      zh: (file) => `无法读取或解析 ${file}`,
+    }),
+  },
   cannotPruneWith: message({
     en: (flag: string) => `--prune-baseline cannot be combined with ${flag}`,
     zh: (flag) => `--prune-baseline 不能与 ${flag} 同时使用`,

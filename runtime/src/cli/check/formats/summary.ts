@@ -79,9 +79,10 @@ function printIncomplete({ model, result, terminal, texts: { check } }: Run): vo
 
 function printBaseline({ result: { baseline }, terminal, texts: { check } }: Run): void {
   if (!baseline) return;
-  const { file, written, old, repaired, pruned } = baseline;
+  const { file, written, old, repaired, pruned, kept = [] } = baseline;
   if (written !== null) terminal.say(check.baselineWritten(file, written));
   else if (old > 0) terminal.say(check.baselineKnows(file, old));
   if (pruned) terminal.say(check.baselinePruned(file));
   else if (repaired > 0) terminal.say(check.baselineFixed(file, repaired));
+  for (const reason of kept) terminal.say(reason);
 }

@@ -1,0 +1,54 @@
+/** Finds the places at which a caller's runs show a fault. Up to 0.6.0, each had a report, even if the fault was a helper's. */
+import { contains } from 'lockproof-engine/syntax';
+import { findNode } from '../../project/helpers/uses.js';
+import type { Model } from '../../project/interfaces.js';
+import { describeRun } from '../../project/verdict/caller-runs.js';
+import { isSilencedAt } from '../../rules/define-rule.js';
+import { RULE_PREFIX } from '../../rules/prefix.js';
+import { spanOf } from '../../semantic/sources.js';
+import { placeOf } from '../../semantic/syntax/place.js';
+import type { Span } from '../../support/types.js';
+import { attemptOr } from '../../workspace/errors.js';
+import { isScript } from '../../workspace/languages.js';
+
+export interface FormerReport extends Span {
+  readonly messageId: string;
+  /** The name of the enclosing function. */
+  readonly within: string | null;
+  /** The file's calls that lead to the lock's acquire. */
+  readonly acquires: readonly Span[];
+  /** The place in a helper that has to change, if the run names one. */
+  readonly home: Span | null;
+  /** True if a comment or a setting has kept it out of the baseline. */
+  readonly isSilenced: boolean;
+}
+
+/** A failure is reported where the file itself is checked. */
+export const listFormerReports = (model: Model, path: string, rule: string): FormerReport[] =>
+  attemptOr([], () =>
+    model.derive('former reports', `${rule} ${path}`, () =>
+      describeSightings(model, path, rule.slice(RULE_PREFIX.length)),
+    ),
+  );
+
+function describeSightings(model: Model, path: string, rule: string): FormerReport[] {
+  const file = isScript(path) && model.files.mayContainLock(path) ? model.open(path) : null;
+  if (!file) return [];
+  const { ast } = file.facts().sourceCode;
+  return file.locks().locks.flatMap((lock) => {
+    const sites = describeRun(lock).sightings.map(({ site }) => site);
+    return lock.sightings.flatMap(({ defect, confidence, keyState, home }, index) => {
+      const site = sites[index];
+      if (site?.path !== path) return [];
+      const isWithheld = confidence !== 'confirmed' && file.settings.minConfidence !== 'likely';
+      return {
+        ...site,
+        messageId: defect,
+        within: placeOf(findNode(ast, site.range)).names[0] ?? null,
+        acquires: keyState.acquire.callStack.filter((call) => contains(ast, call)).map(spanOf),
+        home: home ? spanOf(home) : null,
+        isSilenced: isWithheld || isSilencedAt(rule, site, file),
+      };
+    });
+  });
+}
