@@ -26,7 +26,7 @@ export type { Helper } from './explore/host.js';
 export { findForceTest } from './explore/names.js';
 export type { Lineage, Owner, ReceiverHost } from './explore/host.js';
 export { roleOf } from './explore/roles.js';
-export { comparesToken } from './explore/commands.js';
+export { comparesToken, meetsKey, shareKey } from './explore/commands.js';
 export type { ReplyComparison } from './explore/reply-flow.js';
 export { blameSite, localSite } from './explore/sites.js';
 export type { CrossFileFacts } from './explore/host.js';
@@ -45,6 +45,7 @@ export {
 } from './knowledge/defects.js';
 export { isConstructedWithKey, isLibrary, replacementMethod } from './knowledge/libraries.js';
 export { isGenericName, isOwnerName } from './knowledge/vocabulary.js';
+export * from './lock/key.js';
 export type { ProjectNames } from './models/index.js';
 export { OPAQUE_WRAPPER } from './models/opaque-wrapper.js';
 export { patternOf } from './models/redis/keys.js';

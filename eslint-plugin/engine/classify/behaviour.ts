@@ -1,6 +1,6 @@
 /** Behavioural evidence: what a request does with a key, and what it does when the key is already held. */
 import { callStack } from '../explore/call-stack.js';
-import { comparesToken, readsKey } from '../explore/commands.js';
+import { comparesToken, meetsKey, readsKey } from '../explore/commands.js';
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
@@ -22,9 +22,7 @@ export function isOfRefusedCall(command: Command, held: KeyState, { commands }: 
     .some(
       (attempt) =>
         attempt.site === held.acquire.site &&
-        attempt.effects.some(
-          ({ kind, keyState }) => kind === 'refused' && keyState?.symbolicKey === held.symbolicKey,
-        ) &&
+        meetsKey(attempt, held, 'refused') &&
         callStack(attempt).some((call) => own.includes(call)),
     );
 }

@@ -1,5 +1,5 @@
 /** Decides whether a command is meant to remove a lock whoever holds it. Such a command needs no owner check. */
-import { comparesToken, creationKind, scansKeys } from '../explore/commands.js';
+import { comparesToken, creationKind, scansKeys, shareKey } from '../explore/commands.js';
 import { guardsCommand } from '../explore/control-dependence.js';
 import { callerNames } from '../explore/names.js';
 import { isAfterScan, stepIndexOf } from '../explore/trace-queries.js';
@@ -51,9 +51,7 @@ const followsOwnerCheck = (command: Command, trace: Trace): boolean =>
       other.number < command.number &&
       other.activation === command.activation &&
       comparesToken(other) &&
-      other.effects.some(
-        ({ key, kind }) => kind !== 'acquire' && command.effects.some((effect) => effect.key.id === key.id),
-      ),
+      shareKey(other, command, 'read', 'delete', 'extend', 'write', 'miss', 'refused'),
   );
 
 /** True if a function such as `forceLock` overwrites the key. A request that goes on to release it is an ordinary holder. */

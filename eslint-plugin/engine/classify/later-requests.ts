@@ -9,15 +9,10 @@ import type { Trace } from '../explore/trace.js';
 import { identifiersIn } from '../interpreter/facts.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { isCancellationName, isReleaseName, isStopName } from '../knowledge/vocabulary.js';
+import { isSameKey } from '../lock/key.js';
 import { tracesWithKey } from '../lock/trace-index.js';
 import { listKeyUses, type KeyUse } from '../lock/uses.js';
-import {
-  isSpecificPattern,
-  mayAlias,
-  patternOf,
-  sharedPattern,
-  symbolicKeyOf,
-} from '../models/redis/keys.js';
+import { modelMayMatch, patternOf } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState, PreheldKey } from '../models/redis/server.js';
 import { nodesWithin } from '../syntax.js';
 
@@ -36,12 +31,6 @@ type Key = Pick<KeyState, 'key' | 'pattern' | 'symbolicKey'>;
 /** The branches of one entry that are steered to, such as the cases of a dispatcher. */
 const MAX_BRANCHES = 8;
 
-/** Each request spells the key from its own inputs. A key without a literal part has to be the very same value. */
-export function isSameKey(value: Value, { pattern, symbolicKey }: Key): boolean {
-  const shared = isSpecificPattern(pattern) ? sharedPattern(pattern) : null;
-  return shared === null ? symbolicKeyOf(value) === symbolicKey : sharedPattern(patternOf(value)) === shared;
-}
-
 /** True for a key that is made of a missing value, such as `seat:undefined`, or of something that is no text at all. */
 export const isBlankKey = (key: Value): boolean =>
   /(?:^|\W)(?:undefined|null|false)$/.test(patternOf(key)) ||
@@ -53,7 +42,8 @@ export const findKey = ({ args, effects, library, name }: Command, key: Key): Va
     .flatMap((value) => (value.kind === 'list' ? value.items : value))
     .find((value) => isSameKey(value, key)) ??
   (effects.some(
-    (effect) => isBlankKey(effect.key) && key.pattern !== '*' && mayAlias(key.pattern, patternOf(effect.key)),
+    (effect) =>
+      isBlankKey(effect.key) && key.pattern !== '*' && modelMayMatch(key.pattern, patternOf(effect.key)),
   )
     ? key.key
     : undefined);

@@ -2,7 +2,7 @@
 import type { Value } from '../interpreter/values.js';
 import { commandSpec } from '../knowledge/commands.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
-import { causes, type Command, type EffectKind, type KeyState } from '../models/redis/server.js';
+import { causes, type Command, type Effect, type EffectKind, type KeyState } from '../models/redis/server.js';
 
 export const comparesToken = ({ name, library }: Command): boolean =>
   library !== null || name === 'eval' || commandSpec(name)?.condition === 'equal';
@@ -24,16 +24,28 @@ export const initialValue = ({ acquire, token }: KeyState): Value =>
 export const creationKind = (keyState: KeyState): EffectKind | undefined =>
   keyState.acquire.effects.find((effect) => effect.keyState === keyState)?.kind;
 
-export const readsKey = ({ effects }: Command, { symbolicKey }: Pick<KeyState, 'symbolicKey'>): boolean =>
-  effects.some(({ kind, key }) => kind === 'read' && symbolicKeyOf(key) === symbolicKey);
-
 /** True for a delete that has not found its key, or whose comparison has failed. */
 export const failsToDelete = ({ effects }: Command): boolean =>
   effects.some(({ attempted }) => attempted === 'delete');
 
-/** True if a command names this key, even while another request holds it. */
-export const namesKey = ({ effects }: Command, { symbolicKey }: KeyState): boolean =>
-  effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey);
+type Key = Pick<KeyState, 'symbolicKey'>;
+
+const effectsOf = ({ effects }: Command, kinds: readonly EffectKind[]): readonly Effect[] =>
+  kinds.length > 0 ? effects.filter(({ kind }) => kinds.includes(kind)) : effects;
+
+/** True if a command is given this very key, whether or not the key exists. `kinds` limits the effects that count. */
+export const namesKey = (command: Command, { symbolicKey }: Key, ...kinds: EffectKind[]): boolean =>
+  effectsOf(command, kinds).some(({ key }) => symbolicKeyOf(key) === symbolicKey);
+
+/** True if a command creates or finds this key, whoever holds it and however the command spells it. */
+export const meetsKey = (command: Command, { symbolicKey }: Key, ...kinds: EffectKind[]): boolean =>
+  effectsOf(command, kinds).some(({ keyState }) => keyState?.symbolicKey === symbolicKey);
+
+export const readsKey = (command: Command, key: Key): boolean => namesKey(command, key, 'read');
+
+/** True if two commands are given one key. */
+export const shareKey = (command: Command, { effects }: Command, ...kinds: EffectKind[]): boolean =>
+  effects.some(({ key }) => namesKey(command, { symbolicKey: symbolicKeyOf(key) }, ...kinds));
 
 /** True if a command creates or finds this very acquisition of a key. */
 export const actsOn = ({ effects }: Command, held: KeyState): boolean =>

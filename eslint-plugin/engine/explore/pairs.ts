@@ -10,7 +10,7 @@ import {
 import {
   dependsOnInput,
   isSpecificPattern,
-  mayAlias,
+  modelMayMatch,
   patternOf,
   sharedPattern,
   symbolicKeyOf,
@@ -53,7 +53,7 @@ export function* explorePairs(context: AnalysisContext, single: readonly Path[])
     const { size } = covered;
     if (lock && pair.score > 1)
       for (const command of partner.trace.commands)
-        if (command.effects.some(({ key }) => mayAlias(lock.pattern, patternOf(key))))
+        if (command.effects.some(({ key }) => modelMayMatch(lock.pattern, patternOf(key))))
           covered.add([lock.acquire, command].map((each) => localSite(each).range[0]).join());
     if (lock && covered.size > size) yield* withLockBudget(context, lock, run) ?? [];
     else if (index < MAX_OTHER_PAIRS) yield* context.budget.spend('pairs', STEPS_FOR_OTHER_PAIRS, run) ?? [];
@@ -123,7 +123,7 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
         (mayActOn(keyState, name, partner) || isReleased(keyState)) &&
         !isForOtherKeys(keyState, effects, single) &&
         !repeatsOtherDelete(keyState, trace, partner) &&
-        !servesOtherKeys(keyState, trace, partner, single) &&
+        !isGeneralWrapper(keyState, trace, partner, single) &&
         !getsOtherKey(keyState, trace, partner);
       if (!usesState && !heldKeys.some(isActedOn)) continue;
       const missed = partner.trace.commands.flatMap(listMissed).map((key) => patternOf(key));
@@ -184,7 +184,7 @@ function indexPartners(single: readonly Path[]): (held: readonly KeyState[]) => 
   }
   const patterns = [...byPattern.keys()];
   return (held) => {
-    const aliases = held.flatMap(({ pattern }) => patterns.filter((other) => mayAlias(pattern, other)));
+    const aliases = held.flatMap(({ pattern }) => patterns.filter((other) => modelMayMatch(pattern, other)));
     const indexes = new Set(aliases.flatMap((pattern) => byPattern.get(pattern) ?? []));
     return [...indexes].sort((a, b) => a - b).flatMap((index) => single[index] ?? []);
   };
@@ -238,7 +238,7 @@ function isForOtherKeys(
     .filter((keyState) => keyState.acquire.site === acquire.site && isSpecificPattern(keyState.pattern));
   return (
     knownKeys.length > 0 &&
-    !knownKeys.some((keyState) => partnerPatterns.some((other) => mayAlias(keyState.pattern, other)))
+    !knownKeys.some((keyState) => partnerPatterns.some((other) => modelMayMatch(keyState.pattern, other)))
   );
 }
 
@@ -246,7 +246,7 @@ function isForOtherKeys(
  * True for a partner whose key is merely unknown, such as a cache's `del(key)` beside `acquireLock(key)`. It acts on what its callers pass,
  * and the run of a caller that passes the lock's key shows that by itself.
  */
-function servesOtherKeys(
+function isGeneralWrapper(
   held: KeyState,
   acquirer: Trace,
   { name, trace }: Partner,
@@ -267,7 +267,7 @@ function servesOtherKeys(
     .filter((command) => trace.commands.some(({ site }) => site === command.site))
     .flatMap(({ effects }) => effects.flatMap(({ key }) => sharedPattern(patternOf(key)) ?? []));
   return (
-    passed.length > 0 && !passed.some((pattern) => mayAlias(pattern, sharedPattern(held.pattern) ?? '*'))
+    passed.length > 0 && !passed.some((pattern) => modelMayMatch(pattern, sharedPattern(held.pattern) ?? '*'))
   );
 }
 
@@ -323,7 +323,7 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
     command.effects.some(({ key, kind }) => {
       if (kind === 'acquire' && acquirerName !== name) return false;
       const pattern = patternOf(key);
-      if (!mayAlias(keyState.pattern, pattern)) return false;
+      if (!modelMayMatch(keyState.pattern, pattern)) return false;
       if (
         kind === 'miss' &&
         pattern === keyState.pattern &&

@@ -1,10 +1,9 @@
 /** What request A does to a key that B holds. */
-import { wasRefused } from '../explore/commands.js';
+import { shareKey, wasRefused } from '../explore/commands.js';
 import { findForceTest, wordsOf } from '../explore/names.js';
-import { stepIndexOf } from '../explore/trace-queries.js';
+import { commandsOfStep } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import { isForceFlag } from '../knowledge/vocabulary.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { hasEffect, listUses, type KeyUse } from './uses.js';
@@ -17,12 +16,8 @@ export function isForcedOnRequest(command: Command, trace: Trace): boolean {
     ({ site, condition }) =>
       site === test || (!!site && contains(test.test, site)) || isForceFlag(wordsOf({ key: condition })),
   );
-  const keys = command.effects.map(({ key }) => symbolicKeyOf(key));
-  const isHolder = trace.commands.some(
-    (other) =>
-      other.number < command.number &&
-      stepIndexOf(trace, other) === stepIndexOf(trace, command) &&
-      other.effects.some(({ kind, key }) => kind === 'acquire' && keys.includes(symbolicKeyOf(key))),
+  const isHolder = commandsOfStep(trace, command).some(
+    (other) => other.number < command.number && shareKey(other, command, 'acquire'),
   );
   return isInput || !isHolder;
 }

@@ -1,11 +1,10 @@
 /** Replays a path while request B holds the lock, and compares it with the baseline. */
 import { callStack } from '../explore/call-stack.js';
-import { initialValue } from '../explore/commands.js';
+import { initialValue, namesKey } from '../explore/commands.js';
 import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import { countOccurrences } from '../groups.js';
 import type { TraceEvent } from '../interpreter/run.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains, type Node } from '../syntax.js';
 import type { KeyOnPath } from './key-on-path.js';
@@ -50,9 +49,7 @@ export function runContended({
     // Calls are counted, because only one of several jobs may be skipped.
     skipsWork: [...callsIn(eventsIfAcquired)].some(([site, times]) => (left.get(site) ?? 0) < times),
     overwrites: trace.commands.some(
-      ({ site, effects }) =>
-        site === keyState.acquire.site &&
-        effects.some(({ kind, key }) => kind === 'write' && symbolicKeyOf(key) === keyState.symbolicKey),
+      (command) => command.site === keyState.acquire.site && namesKey(command, keyState, 'write'),
     ),
     replyEscapes: !readsFirst && eventsIfAcquired.some((event) => receivesReply(event, keyState.acquire)),
   };

@@ -4,10 +4,10 @@ import { comparesToken, namesKey } from '../explore/commands.js';
 import { isSameRequest, stepOf } from '../explore/trace-queries.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, somePart, type Value } from '../interpreter/values.js';
-import { patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import type { KeyOnPath } from './key-on-path.js';
+import { listMissedDeletes } from './key.js';
 import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.js';
 import { marksAsDone, triesToRelease } from './uses.js';
 
@@ -58,20 +58,14 @@ const missesWithToken = (command: Command, { value }: KeyState): boolean =>
   command.effects.every(({ kind, keyState }) => !keyState || kind === 'read');
 
 /** True for a delete whose key has gone through code that was not run: `context = await stage(context); release(context.key)`. */
-export function deletesRelayedKey({ effects }: Command, { key, pattern }: KeyState): boolean {
+export function deletesRelayedKey(command: Command, { key, pattern }: KeyState): boolean {
   const parts = listVariableParts(key);
   const carriesKey = (given: Value): boolean =>
     parts.every((part) => derivesFrom(given, part) || derivesFrom(part, given));
   const isRelay = (value: Value): boolean =>
     value.kind === 'unknown' && value.origin === 'result' && value.from.some(carriesKey);
-  const shared = sharedPattern(pattern);
-  return effects.some(
-    (effect) =>
-      !effect.keyState &&
-      effect.attempted === 'delete' &&
-      shared !== null &&
-      sharedPattern(patternOf(effect.key)) === shared &&
-      somePart(effect.key, isRelay, inputsOf),
+  return listMissedDeletes(command, { pattern }).some(
+    (effect) => !effect.keyState && somePart(effect.key, isRelay, inputsOf),
   );
 }
 

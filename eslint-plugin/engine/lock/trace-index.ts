@@ -1,7 +1,7 @@
 /** Indexes a file's traces by key, so that the cost of one lock does not grow with the number of locks. */
 import type { Trace } from '../explore/trace.js';
 import { once } from '../memoize.js';
-import { patternOf, sharedPattern } from '../models/redis/keys.js';
+import { patternOf } from '../models/redis/keys.js';
 
 const indexByPattern = once((traces: readonly Trace[]) => {
   const index = new Map<string, Set<Trace>>();
@@ -23,7 +23,3 @@ const patternsIn = ({ commands, events }: Trace): string[] => [
 export const tracesWithKey = (traces: readonly Trace[], pattern: string): Trace[] => [
   ...(indexByPattern(traces).get(pattern) ?? []),
 ];
-
-/** One function may get the id in a key from its caller, and another from a query. */
-export const isSamePattern = (a: string, b: string): boolean =>
-  (sharedPattern(a) ?? a) === (sharedPattern(b) ?? b);

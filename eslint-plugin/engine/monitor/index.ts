@@ -11,13 +11,13 @@ import { openSection, siteIn, type Section } from '../checkers/section/section.j
 import { isTokenAdvice } from '../checkers/spares-successor/token-sources.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isLock, type ClassifiedKey } from '../classify/index.js';
-import { isSameKey } from '../classify/later-requests.js';
 import { isSectionOfOtherFile } from '../explore/called-sections.js';
 import { creationKind } from '../explore/commands.js';
 import { withLockBudget } from '../explore/path.js';
 import { localSite } from '../explore/sites.js';
 import { BASES, type Basis } from '../knowledge/basis.js';
 import { obligationRefutedBy } from '../knowledge/defects.js';
+import { isSameKey } from '../lock/key.js';
 import type { KeyState } from '../models/redis/server.js';
 import { heldKeyHasTtl } from './ends.js';
 import { refusalStopsWork, workEndsUnderLock } from './excludes.js';

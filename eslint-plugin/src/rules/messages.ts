@@ -1,8 +1,8 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
 import { keyNamesOf, type Finding } from 'lockproof-engine';
+import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import type { FileLock, LockCall } from '../locks/index.js';
 import { patternOfKey } from '../project/records/uses.js';
-import { literalPartsOf } from '../semantic/strings/key-patterns.js';
 import { FILE } from '../semantic/reach.js';
 import { callersOf } from '../semantic/resolution/references.js';
 import { findFile, importsReach } from '../semantic/sources.js';

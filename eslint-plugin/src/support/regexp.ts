@@ -1,17 +1,4 @@
 /** Matches patterns that come from users' text. */
-export const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\$&');
+export { matchEitherWay, matchesGlob } from 'lockproof-engine/glob';
 
-/** True if the glob matches the text. In the glob, `*` stands for any characters. */
-export function matchesGlob(glob: string, text: string): boolean {
-  const [first = '', ...others] = glob.split('*');
-  const last = others.pop();
-  if (last === undefined) return glob === text;
-  if (!text.startsWith(first) || !text.endsWith(last)) return false;
-  let end = first.length;
-  for (const part of others) {
-    const at = text.indexOf(part, end);
-    if (at < 0) return false;
-    end = at + part.length;
-  }
-  return end <= text.length - last.length;
-}
+export const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\$&');

@@ -7,7 +7,7 @@ import { damageToCompetitor } from '../../lock/competitor.js';
 import { replayExpiry } from '../../lock/key-on-path.js';
 import { commandsWith } from '../../lock/uses.js';
 import { mayShareKeys } from '../../models/redis/connections.js';
-import { matchesGlob } from '../../models/redis/keys.js';
+import { isListedByGlob } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { isUnderLock, reportOrder, type Section } from '../section/section.js';
 
@@ -15,7 +15,7 @@ export function checkPurge(section: Section): void {
   const { baselineTrace, keyState } = section;
   const scans = baselineTrace.commands.filter(
     (command) =>
-      command.globs?.some((glob) => matchesGlob(glob, keyState.key)) &&
+      command.globs?.some((glob) => isListedByGlob(glob, keyState.key)) &&
       isUnderLock(section, command, command.eventIndex) &&
       mayShareKeys(command.receiver, keyState.acquire.receiver),
   );

@@ -8,8 +8,8 @@ import { isSettled } from '../../explore/trace-queries.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { runContended } from '../../lock/contended-run.js';
-import { isSamePattern } from '../../lock/trace-index.js';
-import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
+import { areReadAlike, readKey } from '../../lock/key.js';
+import { isSpecificPattern } from '../../models/redis/keys.js';
 import { queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
 import { waitsForLock } from '../section/waiting.js';
 import { isOwnershipPassedOn } from './handover.js';
@@ -24,9 +24,7 @@ export function checkNeverReleased(sections: readonly Section[]): void {
     const holder = work && commonCall(keyState.acquire, locateEvent(work.event));
     if (!holder?.fn) continue;
     const site = siteIn(holder, keyState.acquire);
-    const released = sections.filter(
-      (other) => other.release && isSamePattern(other.keyState.pattern, keyState.pattern),
-    );
+    const released = sections.filter((other) => other.release && areReadAlike(other.keyState, keyState));
     const [neighbour] = released;
     if (
       !neighbour?.release ||
@@ -54,7 +52,7 @@ function mayBeReleasedLater(section: Section, released: readonly Section[]): boo
   const hasOtherRelease = traces.some(({ commands }) =>
     commands.some(
       ({ effects, callStack }) =>
-        effects.some(({ kind, key }) => kind === 'miss' && isSamePattern(patternOf(key), keyState.pattern)) &&
+        effects.some(({ kind, key }) => kind === 'miss' && areReadAlike(readKey(key), keyState)) &&
         !callStack.every((call) => usual.has(call)),
     ),
   );

@@ -8,7 +8,6 @@
  * A cool-down does not keep the value, and a marker that is undone after a failure uses it in its `catch`.
  */
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { isSameKey } from '../../classify/later-requests.js';
 import { collectNames } from '../../classify/names.js';
 import { callsBelow, callStack, commonCall, locateEvent, siteWithin } from '../../explore/call-stack.js';
 import { comparesToken } from '../../explore/commands.js';
@@ -20,6 +19,7 @@ import { hasFresh, UNDEFINED } from '../../interpreter/values.js';
 import { isLogMethod } from '../../knowledge/logging.js';
 import { isAcquireName } from '../../knowledge/vocabulary.js';
 import { commandsOn, type KeyOnPath } from '../../lock/key-on-path.js';
+import { listMissedDeletes } from '../../lock/key.js';
 import { isDiscarded } from '../../lock/promise-use.js';
 import { containsFreshRandom, isGivenAway, listRandomParts } from '../../lock/stored-value.js';
 import { hasEffect, isPartOfAcquire } from '../../lock/uses.js';
@@ -87,8 +87,7 @@ function isHandedOn(path: KeyOnPath): boolean {
     [...event.values, event.self ?? UNDEFINED].some((value) => carriesLock(value, held, trace));
   const releaser = fileWithPattern(context.crossFile?.released, held.pattern);
   const deletesBlindly = (command: Command): boolean =>
-    !comparesToken(command) &&
-    command.effects.some(({ attempted, key }) => attempted === 'delete' && isSameKey(key, held));
+    !comparesToken(command) && listMissedDeletes(command, held).length > 0;
   return (
     isGivenAway(listRandomParts(held.value), trace, commandsOn(path)) ||
     events.slice(held.acquire.eventIndex).some(getsLock) ||

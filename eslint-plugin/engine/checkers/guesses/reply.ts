@@ -1,9 +1,9 @@
 /** "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. */
-import { isSameKey } from '../../classify/later-requests.js';
 import { callStack, listSites, type Located } from '../../explore/call-stack.js';
 import type { Trace } from '../../explore/trace.js';
 import { restsOn, type Guess, type Value } from '../../interpreter/values.js';
 import { returnsNormally } from '../../knowledge/logging.js';
+import { isSameKey } from '../../lock/key.js';
 import { isDiscarded } from '../../lock/promise-use.js';
 import { triesToRelease } from '../../lock/uses.js';
 import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.js';

@@ -8,10 +8,10 @@ import { routeHandlerOf } from '../../interpreter/external-calls.js';
 import { derivesFrom, isParameter, leavesOf } from '../../interpreter/values.js';
 import type { Course } from '../../lock/course.js';
 import type { KeyOnPath } from '../../lock/key-on-path.js';
+import { listMissedDeletes } from '../../lock/key.js';
 import { isRead } from '../../lock/stored-value.js';
 import { tracesWithKey } from '../../lock/trace-index.js';
 import { hasEffect, triesToRelease } from '../../lock/uses.js';
-import { patternOf, sharedPattern } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
 import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../spares-successor/token-sources.js';
@@ -57,17 +57,12 @@ export function isEndedLater(kept: Course, courses: readonly Course[], onKey: re
 
 /** One function may register all routes. They then share a run, in which each route spells the key from its own request. */
 function isReleasedByOtherRoute({ keyState: { acquire, pattern }, traces }: KeyOnPath): boolean {
-  const [own, shared] = [routeHandlerOf(acquire.activation)?.fn, sharedPattern(pattern)];
-  if (!own || shared === null) return false;
+  const own = routeHandlerOf(acquire.activation)?.fn;
+  if (!own) return false;
   return tracesWithKey(traces, pattern)
     .flatMap(({ commands }) => commands)
-    .some(
-      ({ activation, effects }) =>
-        (routeHandlerOf(activation)?.fn ?? own) !== own &&
-        effects.some(
-          ({ attempted, key }) => attempted === 'delete' && sharedPattern(patternOf(key)) === shared,
-        ),
-    );
+    .filter(({ activation }) => (routeHandlerOf(activation)?.fn ?? own) !== own)
+    .some((command) => listMissedDeletes(command, { pattern }).length > 0);
 }
 
 const listLaterReleases = ({ baselineTrace, keyState: { acquire }, uses }: KeyOnPath): Command[] =>

@@ -4,7 +4,7 @@ import { creationKind } from '../../explore/commands.js';
 import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.js';
 import { describeCourse, findKeepingCourse } from '../../lock/course.js';
 import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
-import { isSamePattern } from '../../lock/trace-index.js';
+import { areReadAlike } from '../../lock/key.js';
 import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { isEndedLater, isKeptForLater } from './hold.js';
@@ -57,7 +57,7 @@ export const idOfCaller = ({ acquire, pattern }: KeyState): string =>
 
 /** Two keys that are merely unknown are not one key, so a cache's plain SET says nothing about a mutex beside it. */
 const isOfSameLock = (other: KeyState, lock: KeyState): boolean =>
-  isSamePattern(other.pattern, lock.pattern) &&
+  areReadAlike(other, lock) &&
   (isSpecificPattern(lock.pattern) ||
     creationKind(other) !== 'write' ||
     other.acquire.site === lock.acquire.site);

@@ -1,5 +1,6 @@
 /** Reports a release whose error replaces the work's result. Libraries such as redlock reject if the lock is gone; any release may fail. */
 import { callStack, locateEvent, sitesBelow } from '../../explore/call-stack.js';
+import { namesKey } from '../../explore/commands.js';
 import { catchAround } from '../../explore/failures.js';
 import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
@@ -56,7 +57,7 @@ function checkSecondRelease(section: Section, first: Command): void {
     (command) =>
       command.number > first.number &&
       rejectsWhenLost(command) &&
-      command.effects.some(({ kind, key }) => kind === 'miss' && key.id === section.keyState.key.id),
+      namesKey(command, section.keyState, 'miss'),
   );
   if (second) reportOrder(section, { defect: 'releasedTwice', site: siteIn(owner, second) });
 }

@@ -1,4 +1,5 @@
 /** The commands behind the defects that a token removes. */
+import { meetsKey } from '../../explore/commands.js';
 import { isTokenDefect } from '../../knowledge/defects.js';
 import type { Command } from '../../models/redis/server.js';
 import type { Sighting } from './findings.js';
@@ -15,8 +16,6 @@ export function listFaultyCommands({
 }: Sighting): Command[] {
   if (isTokenDefect(defect)) return [keyState.acquire];
   return (isBlindDefect(defect) ? (faultTrace ?? baselineTrace).commands : []).filter(
-    ({ callStack, effects }) =>
-      callStack.includes(site) &&
-      effects.some((effect) => effect.keyState?.symbolicKey === keyState.symbolicKey),
+    (command) => command.callStack.includes(site) && meetsKey(command, keyState),
   );
 }

@@ -1,9 +1,10 @@
 /** Tells a lock that requests wait for from one that turns them away. Only in the second can the TTL be meant as a pause. */
+import { namesKey } from '../../explore/commands.js';
 import { flipBranch } from '../../explore/plan.js';
 import type { Trace } from '../../explore/trace.js';
 import { runContended } from '../../lock/contended-run.js';
 import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
-import { isSpecificPattern, symbolicKeyOf } from '../../models/redis/keys.js';
+import { isSpecificPattern } from '../../models/redis/keys.js';
 import { contains, isLoop, lastName } from '../../syntax.js';
 
 /** True if this request or another one in the file waits for the lock. */
@@ -18,16 +19,15 @@ export function isWaitedFor(lock: KeyOnPath): boolean {
  * intervals asks as often when it succeeds, so it does not wait.
  */
 export function waitsForLock(lock: KeyOnPath): boolean {
-  const { acquire, symbolicKey } = lock.keyState;
+  const { acquire } = lock.keyState;
   const countAttempts = ({ commands, run }: Trace): number => {
     const start = commands[acquire.number]?.eventIndex ?? acquire.eventIndex;
     const firstSleep = run.delays.find(({ eventIndex }) => eventIndex > start)?.eventIndex ?? Infinity;
-    return commands.filter(
-      ({ number, site, eventIndex, effects }) =>
-        number > acquire.number &&
-        (site === acquire.site || eventIndex >= firstSleep) &&
-        effects.some(({ kind, key }) => ATTEMPTS.has(kind) && symbolicKeyOf(key) === symbolicKey),
-    ).length;
+    return commands
+      .slice(acquire.number + 1)
+      .filter(({ site, eventIndex }) => site === acquire.site || eventIndex >= firstSleep)
+      .filter((command) => namesKey(command, lock.keyState, 'acquire', 'increment', 'read', 'refused'))
+      .length;
   };
   const { trace } = runContended(lock);
   const asksAgain = (refused: Trace | null): boolean =>
@@ -47,8 +47,6 @@ function repeatLoop(refused: Trace, { baselineTrace, keyState, replay }: KeyOnPa
   );
   return test ? replay(flipBranch(refused.plan, test)) : null;
 }
-
-const ATTEMPTS: ReadonlySet<string> = new Set(['acquire', 'increment', 'read', 'refused']);
 
 /** Heuristic: the functions of libraries such as `p-retry`, whose callback the interpreter calls only once. */
 const RETRIES = /retry|backoff|waitFor|waitUntil/i;

@@ -3,6 +3,7 @@
  * state is empty between requests, so the code is run while A works.
  */
 import { entryOf } from '../../explore/call-stack.js';
+import { namesKey } from '../../explore/commands.js';
 import { readsValue } from '../../explore/control-dependence.js';
 import { callerNames } from '../../explore/names.js';
 import { keyOfRequest } from '../../explore/overlap.js';
@@ -73,8 +74,7 @@ function runMeanwhile(step: Step, alone: Trace, lock: LockContext): Trace {
     ({ command }) => entryOf(command) !== entryOf(keyState.acquire),
   );
   const [change] = commandsWith(uses, 'delete', 'extend');
-  if (!change || alone.commands.some(({ effects }) => effects.some(({ key }) => key.id === keyState.key.id)))
-    return trace;
+  if (!change || alone.commands.some((command) => namesKey(command, keyState))) return trace;
   if (callerNames(change).some(isTakeoverName)) {
     restOn('forcedChange', localSite(change));
     return trace;

@@ -1,7 +1,7 @@
 /** Reports a request that finds the lock held, reads it and then deletes or renews it: the holder may change in between. */
 import { isMadeOfInputs } from '../../classify/success-path.js';
 import { entryOf } from '../../explore/call-stack.js';
-import { comparesToken, initialValue, readsKey } from '../../explore/commands.js';
+import { comparesToken, initialValue, namesKey, readsKey } from '../../explore/commands.js';
 import { dependsOnReply, guardsCommand, readsValue } from '../../explore/control-dependence.js';
 import { callerNames } from '../../explore/names.js';
 import { flipBranch } from '../../explore/plan.js';
@@ -65,7 +65,7 @@ function siteBesideAcquire(command: Command, { acquire, key }: KeyState): Node {
 /** Treats a DEL before the acquire as a forced release if only the request's inputs decide on it: `if (override) del(key)`. */
 function acceptRequestedReset({ baselineTrace: { commands, run }, keyState, restOn }: LockContext): void {
   for (const command of commands.slice(0, keyState.acquire.number)) {
-    const clears = command.effects.some(({ kind, key }) => kind === 'miss' && key.id === keyState.key.id);
+    const clears = namesKey(command, keyState, 'miss');
     const isRequested = ({ site, condition }: Branch): boolean =>
       site?.type === 'IfStatement' && contains(site, localSite(command)) && isMadeOfInputs(condition);
     if (clears && run.branches.some(isRequested)) restOn('forcedChange', localSite(command));

@@ -1,6 +1,6 @@
 /** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
-import { comparesToken, creationKind, valueArgument } from '../../explore/commands.js';
+import { comparesToken, creationKind, meetsKey, valueArgument } from '../../explore/commands.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Trace } from '../../explore/trace.js';
 import { isParameter, leavesOf, type Value } from '../../interpreter/values.js';
@@ -124,8 +124,6 @@ function findRetries({ keyState, replay }: KeyContext): Command[] {
       command.name === name &&
       command.site !== site &&
       stored(command) === stored(keyState.acquire) &&
-      command.effects.some(
-        ({ kind, keyState: theirs }) => kind === 'acquire' && theirs?.symbolicKey === keyState.symbolicKey,
-      ),
+      meetsKey(command, keyState, 'acquire'),
   );
 }

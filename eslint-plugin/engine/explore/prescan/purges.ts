@@ -1,7 +1,7 @@
 /** Finds the code of other files that may delete a held lock by a pattern. It takes no lock itself, so nothing else leads a run there. */
 import { identifiersIn } from '../../interpreter/facts.js';
 import { constant } from '../../interpreter/values.js';
-import { matchesGlob } from '../../models/redis/keys.js';
+import { isListedByGlob } from '../../models/redis/keys.js';
 import { defineScan } from '../../scans.js';
 import {
   ancestorsOf,
@@ -33,7 +33,7 @@ const isScan = (call: TSESTree.CallExpression): boolean =>
 export function passesGlobFor(code: Node, pattern: string): boolean {
   const name = isFunction(code) ? functionName(code) : null;
   const globs = name ? (globsByFunction(ancestorsOf(code).at(-1) ?? code).get(name) ?? []) : globsIn(code);
-  return globs.some((glob) => matchesGlob(constant(glob), constant(pattern)));
+  return globs.some((glob) => isListedByGlob(constant(glob), constant(pattern)));
 }
 
 /** Heuristic: the functions that add the wildcard themselves. */

@@ -33,7 +33,7 @@ import {
 import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
 import { executeCommand } from './commands.js';
 import { FieldLocks } from './field-lock.js';
-import { matchesGlob } from './keys.js';
+import { isListedByGlob } from './keys.js';
 import { isOfOtherStore, isOtherReceiver } from './receivers.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
 import { readRest, responseWith, REST_CLIENT, splitPipeline } from './rest.js';
@@ -142,7 +142,7 @@ export class Clients {
   private scanAll(call: ExternalCall): Value | undefined {
     const options = wireArguments('scan', call.args);
     const glob = globOf(options);
-    if (!listsStrings(options) || !this.server.keyStates.some(({ key }) => matchesGlob(glob, key)))
+    if (!listsStrings(options) || !this.server.keyStates.some(({ key }) => isListedByGlob(glob, key)))
       return undefined;
     const keys = this.dispatch('keys', [glob], call);
     if (call.name === 'scanStream') return streamOf(keys);

@@ -1,4 +1,5 @@
-/** Key identity, patterns and aliasing. */
+/** Reads the identity and the pattern of a key from its value. */
+import { matchEitherWay } from '../../glob.js';
 import { createSpeller } from '../../interpreter/built-in/substrings.js';
 import {
   concat as joined,
@@ -90,22 +91,12 @@ export function dependsOnInput(value: Value, depth = 5): boolean {
 
 const escape = (text: string): string => text.replaceAll(/[.+?^${}()|[\]\\]/g, String.raw`\$&`);
 
-const matcherOf = memoizeByName(
-  (pattern) => new RegExp(`^${pattern.split(ANY).map(escape).join('.*')}$`, 's'),
-);
-
-const covers = (pattern: string, other: string): boolean =>
-  pattern.includes(ANY) && matcherOf(pattern).test(other.replaceAll(ANY, 'x'));
-
 /**
- * True if two patterns may name the same key. A lone `*` matches any key; two different patterns with wildcards never
- * match.
+ * True if the model may let a command with one pattern find a key with the other. That selects the runs to try, and does not show that
+ * two keys are the same, which `lock/key.ts` decides. Apart from a lone `*`, two different patterns with wildcards never match.
  */
-export function mayAlias(a: string, b: string): boolean {
-  if (a === b || a === ANY || b === ANY) return true;
-  if (a.includes(ANY) && b.includes(ANY)) return false;
-  return covers(a, b) || covers(b, a);
-}
+export const modelMayMatch = (a: string, b: string): boolean =>
+  a === b || a === ANY || b === ANY || (!(a.includes(ANY) && b.includes(ANY)) && matchEitherWay(a, b));
 
 /** True if a key embeds another one: `${key}:lock`. */
 export const isPartOf = (part: Value, key: Value): boolean =>
@@ -124,15 +115,20 @@ export function isSuffixOf(part: Value, key: Value): boolean {
 export const isSpecificPattern = (pattern: string): boolean =>
   pattern.includes(ANY) ? pattern.replaceAll(/\*|⟨[^⟨⟩]*⟩/g, '') !== '' : pattern !== '';
 
-/** The pattern that is comparable across files, with every unknown part as `*`; null if no literal part is left. */
+/** Writes every unknown part of a pattern as `*`. */
+export function blankUnknowns(pattern: string): string {
+  const blanked = pattern.replaceAll(/⟨[^⟨⟩]*⟩/g, ANY);
+  return blanked === pattern ? pattern.replaceAll(/\*+/g, ANY) : blankUnknowns(blanked);
+}
+
+/** The pattern that is comparable across files; null if it has no literal part. */
 export function sharedPattern(pattern: string): string | null {
-  let shared = pattern;
-  for (let before = ''; before !== shared;) [before, shared] = [shared, shared.replaceAll(/⟨[^⟨⟩]*⟩/g, ANY)];
-  return /\w/.test(shared) ? shared.replaceAll(/\*+/g, ANY) : null;
+  const shared = blankUnknowns(pattern);
+  return /\w/.test(shared) ? shared : null;
 }
 
 /** True if a pattern of KEYS or SCAN matches the key whatever their symbolic parts are. */
-export function matchesGlob(glob: Value, key: Value): boolean {
+export function isListedByGlob(glob: Value, key: Value): boolean {
   const spell = createSpeller();
   return globMatcherOf(spell(glob)).test(spell(key));
 }

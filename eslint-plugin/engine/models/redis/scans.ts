@@ -15,7 +15,7 @@ import {
 } from '../../interpreter/values.js';
 import { wordOf } from './arguments.js';
 import type { CommandContext } from './commands.js';
-import { matchesGlob } from './keys.js';
+import { isListedByGlob } from './keys.js';
 
 /** A stream with one batch of keys, which `for await`, `toArray` or a `data` listener reads. */
 export function streamOf(keys: Value): Value {
@@ -51,7 +51,7 @@ export const listsStrings = (args: readonly Value[]): boolean =>
 export const keysLike = (pattern: Value, { server, command }: CommandContext, mayListLock = true): Value => {
   const { number } = command;
   if (mayListLock) command.globs = [...(command.globs ?? []), pattern];
-  const taken = server.takenOverAt(command).find(({ key }) => mayListLock && matchesGlob(pattern, key));
+  const taken = server.takenOverAt(command).find(({ key }) => mayListLock && isListedByGlob(pattern, key));
   const any = unknown(`key#${number}`, 'parameter', { name: 'key' });
   const key = concat(fillText(pattern, '*', () => any));
   return listOf(`keys#${number}`, [taken?.key ?? key], true);

@@ -1,7 +1,7 @@
 /** The server model. It tracks which request holds each key, records effects, and injects request B as the plan says. */
 import { isListItem, unknown, type Value } from '../../interpreter/values.js';
 import { competitorToken, competitorValue } from './competitor.js';
-import { isPartOf, mayAlias, patternOf, symbolicKeyOf } from './keys.js';
+import { isPartOf, modelMayMatch, patternOf, symbolicKeyOf } from './keys.js';
 import type { Command, Effect, EffectKind, KeyState, Ttl } from './records.js';
 
 export type * from './records.js';
@@ -203,7 +203,9 @@ export class Server {
     const pattern = patternOf(key);
     return (
       others.find((keyState) => keyState.pattern === pattern) ??
-      others.find((held) => !this.plan.compared?.includes(held.pattern) && mayAlias(held.pattern, pattern)) ??
+      others.find(
+        (held) => !this.plan.compared?.includes(held.pattern) && modelMayMatch(held.pattern, pattern),
+      ) ??
       null
     );
   }

@@ -2,7 +2,7 @@
 import type { Section } from '../../checkers/section/section.js';
 import { callStack } from '../../explore/call-stack.js';
 import { listAccessors, type Subject } from '../../explore/callers.js';
-import { initialValue } from '../../explore/commands.js';
+import { initialValue, meetsKey } from '../../explore/commands.js';
 import { execute } from '../../explore/execute.js';
 import type { Plan, Process } from '../../explore/plan.js';
 import type { Trace } from '../../explore/trace.js';
@@ -142,8 +142,8 @@ export const replay = ({ plan, leader }: Candidate, change: Partial<Process>): T
 export const listAllWork = (trace: Trace, keyState: KeyState): Work[] =>
   listWork(trace, keyState.acquire, keyState, [0, trace.events.length]).filter(isExternal);
 
-export const listOnKey = ({ commands }: Trace, { symbolicKey }: KeyState): Command[] =>
-  commands.filter(({ effects }) => effects.some(({ keyState }) => keyState?.symbolicKey === symbolicKey));
+export const listOnKey = ({ commands }: Trace, key: KeyState): Command[] =>
+  commands.filter((command) => meetsKey(command, key));
 
 export const tickOf = ({ stepResults }: Trace, eventIndex: number): number =>
   stepResults.findIndex(({ events: [, end] }) => eventIndex < end);

@@ -1,11 +1,12 @@
 /** Finds the release by which an owner means to give a key up, if it leaves that key in place. */
 import { explainFailure } from '../../checkers/releases/idle-release.js';
 import type { Section } from '../../checkers/section/section.js';
-import { findIdleScript, isBlankKey, isSameKey, type LaterRequest } from '../../classify/later-requests.js';
+import { findIdleScript, isBlankKey, type LaterRequest } from '../../classify/later-requests.js';
 import { comparesToken } from '../../explore/commands.js';
 import { localSite } from '../../explore/sites.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { isSameKey } from '../../lock/key.js';
 import { hasEffect, triesToRelease } from '../../lock/uses.js';
 import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';

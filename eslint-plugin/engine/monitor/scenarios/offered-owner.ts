@@ -4,12 +4,13 @@
  */
 import type { Section } from '../../checkers/section/section.js';
 import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isCalledByOther, isSameKey } from '../../classify/later-requests.js';
+import { isCalledByOther } from '../../classify/later-requests.js';
 import { entryCallOf } from '../../explore/call-stack.js';
 import { comparesToken, failsToDelete, initialValue } from '../../explore/commands.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import { isSameText } from '../../interpreter/spelling.js';
 import { derivesFrom, hasFresh, leavesOf, unwrapTemplate, type Value } from '../../interpreter/values.js';
+import { areReadAlike, readKey } from '../../lock/key.js';
 import { isRecord, leavesRequest } from '../../lock/stored-value.js';
 import { dependsOnInput, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
@@ -70,7 +71,7 @@ export function listStrayReleases(path: Section): Command[] {
   const acquired = traces.flatMap(({ server }) => server.acquired);
   const isStray = (key: Value): boolean =>
     hasInputOf(keyState.key, key) &&
-    !acquired.some((held) => isSameKey(key, held) || held.pattern === patternOf(key)) &&
+    !acquired.some((held) => areReadAlike(held, readKey(key))) &&
     fileWithPattern(baselineTrace.context.crossFile?.taken, patternOf(key)) === null;
   return traces
     .flatMap(({ commands, plan }) => (plan.steps.length === 1 ? commands : []))

@@ -1,11 +1,6 @@
 /** Finds the code that makes up the process of a candidate: what starts its campaign, and what asks whether it leads. */
 import type { Section } from '../../checkers/section/section.js';
-import {
-  isCalledByOther,
-  isSameKey,
-  listLaterRequests,
-  type LaterRequest,
-} from '../../classify/later-requests.js';
+import { isCalledByOther, listLaterRequests, type LaterRequest } from '../../classify/later-requests.js';
 import { callStack, entryCallOf } from '../../explore/call-stack.js';
 import {
   findCallers,
@@ -23,6 +18,7 @@ import type { AnalysisContext, Trace } from '../../explore/trace.js';
 import { identifiersIn, writtenIn } from '../../interpreter/facts.js';
 import type { SourceFile } from '../../interpreter/files.js';
 import { isReleaseName, isStopName } from '../../knowledge/vocabulary.js';
+import { isSameKey } from '../../lock/key.js';
 import { hasEffect, listKeyUses } from '../../lock/uses.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node } from '../../syntax.js';

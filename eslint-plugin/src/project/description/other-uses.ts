@@ -1,8 +1,8 @@
 /** Finds what the rest of the project does with the key of one request. The helper's other keys do not count. */
+import { bearsOnFix } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import { activationOf, asParameter, isInvocation } from '../../semantic/syntax/functions.js';
-import { isSameKey } from '../../semantic/strings/key-patterns.js';
 import { listValueReads } from '../../semantic/redis/optional-token.js';
 import { PROJECT } from '../../semantic/reach.js';
 import { callersOf } from '../../semantic/resolution/references.js';
@@ -43,8 +43,7 @@ export function listOtherUsesOfKey(
   const [node, wrappers] = wholeKeyOf(acquire.use);
   const stack = [...wrappers, ...calls];
   const patterns = listPatterns(node, stack);
-  const mayBeKey = (pattern: string): boolean =>
-    patterns.some((own) => isSameKey(own, pattern) || matchesGlob(pattern, own) || own === '*');
+  const mayBeKey = (pattern: string): boolean => patterns.some((own) => bearsOnFix(own, pattern));
   const own = usesAt(sites);
   const twins = listTokenBranches(own);
   const counts = (sink: Flow): boolean =>

@@ -1,5 +1,6 @@
 /** Finds the runs in which the callers of a shared helper race. */
 import {
+  areReadAlike,
   commonCall,
   isAcquiredElsewhere,
   listFaultyCommands,
@@ -94,7 +95,7 @@ export function findUsesOfRun(run: RacingRun): JavaScriptUse[] {
   const faulty = listSightings(run)
     .flatMap(listFaultyCommands)
     .flatMap((command) => command.effects.map((effect) => ({ command, effect })))
-    .filter(({ effect }) => effect.keyState?.pattern === sighting.keyState.pattern);
+    .filter(({ effect }) => effect.keyState && areReadAlike(effect.keyState, sighting.keyState));
   const traced = distinct([...sent, ...faulty], ({ command }) => stackIdOf(command));
   return withoutTokenBranches(findTracedUses(lock, traced));
 }

@@ -1,5 +1,6 @@
 /** Finds the files that hold the other half of a file's locks, whether or not either imports the other. */
 import type { CrossFileFacts } from 'lockproof-engine';
+import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../../locks/groups.js';
 import { listHolds, type Hold } from '../../locks/holds.js';
@@ -9,7 +10,6 @@ import { mayImport } from '../helpers/providers.js';
 import { defineQuery } from '../cache/queries.js';
 import { attemptOr } from '../../workspace/errors.js';
 import { findKeyFiles, findLiteralFiles } from '../key-search/files.js';
-import { literalPartsOf } from '../../semantic/strings/key-patterns.js';
 import type { Model, OpenFile } from '../interfaces.js';
 import { pairGroups, type FileGroup } from '../../locks/pairing.js';
 import type { Partners } from '../../workspace/settings.js';

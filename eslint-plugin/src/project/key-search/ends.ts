@@ -1,7 +1,7 @@
 /** Follows strings forward, and keeps the places at which they have become a lock's key. */
 import { isWrittenAsRaw } from 'lockproof-engine';
+import { isDistinctive, isPieceOf, isSpellingOf } from 'lockproof-engine/key-patterns';
 import { calleeName, functionOf } from '../../semantic/syntax/ast.js';
-import { isDistinctive, isPieceOf, isSameKey } from '../../semantic/strings/key-patterns.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import { evaluateString, keyPatternsOf } from '../../semantic/strings/evaluate.js';
 import { traceValue, type Flow } from '../../semantic/flow/trace.js';
@@ -42,7 +42,7 @@ export function traceKey(
   // A function that serves any key may put a prefix in front of it.
   const patternAt = ({ node, stack }: Flow['source']): string => {
     const [whole = '*', ...shorter] = keyPatternsOf(evaluateString(node, stack));
-    const pattern = shorter.find((one) => patterns.some((own) => isSameKey(own, one))) ?? whole;
+    const pattern = shorter.find((one) => patterns.some((own) => isSpellingOf(own, one))) ?? whole;
     return (stack.length > 0 && isWrapper(functionOf(node), node) ? findSuffix(pattern) : null) ?? pattern;
   };
   const follows = (built: Flow): boolean => {
@@ -53,7 +53,7 @@ export function traceKey(
   };
   // A sink of the bare prefix, as in `'job:lock:'.concat(id)`, may complete the key.
   const isKey = (pattern: string): boolean =>
-    patterns.some((own) => isSameKey(own, pattern) && (!addsSuffix(own, pattern) || isPassed(pattern))) ||
+    patterns.some((own) => isSpellingOf(own, pattern) && (!addsSuffix(own, pattern) || isPassed(pattern))) ||
     (/\w\W\w/.test(pattern) && patterns.includes(`${pattern}*`));
   const ends = traceValue(starts, follows, endsInRawCommand).map((flow) => {
     const own = patternAt(flow);

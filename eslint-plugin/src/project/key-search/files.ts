@@ -1,11 +1,11 @@
 /** Finds the files that may name a key: by its literal text, and by the constants and functions that build it. */
+import { literalPartsOf, wordsOf } from 'lockproof-engine/key-patterns';
 import { markRead } from 'lockproof-engine/reads';
 import type { TextFilter } from '../../workspace/source-index.js';
 import { attemptOr } from '../../workspace/errors.js';
 import { listKeyDefinitions } from '../../semantic/strings/key-definitions.js';
 import { isScript } from '../../workspace/languages.js';
 import type { Model } from '../interfaces.js';
-import { literalPartsOf, wordsOf } from '../../semantic/strings/key-patterns.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import { listMentions } from './mentions.js';
 import { codeOf } from '../../frontends/parse/components.js';

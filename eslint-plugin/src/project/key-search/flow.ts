@@ -1,7 +1,7 @@
 /** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
+import { isDistinctive, isListedBy, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
 import { defineScan } from 'lockproof-engine/scans';
 import { stringValue } from '../../semantic/syntax/ast.js';
-import { isDistinctive, isListedBy, mayOverlap, wordsOf } from '../../semantic/strings/key-patterns.js';
 import { IMPORTS } from '../../semantic/reach.js';
 import {
   fileOf,

@@ -2,13 +2,7 @@
  * Reads the strings around a key's words from unparsed text, in any language. This chooses the files worth parsing, and is all that
  * is known of a file without a tree.
  */
-import {
-  covers,
-  isDistinctive,
-  isListedBy,
-  mayOverlap,
-  wordsOf,
-} from '../../semantic/strings/key-patterns.js';
+import { covers, isDistinctive, isListedBy, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
 import type { SourceFile } from '../../semantic/sources.js';
 import { lazy, once } from '../../support/once.js';
 import { escapeRegExp } from '../../support/regexp.js';

@@ -1,6 +1,6 @@
 /** Finds the strings of the project that are a lock's key, or a piece from which it is built. */
+import { isDistinctive, isPieceOf, wordsOf } from 'lockproof-engine/key-patterns';
 import { defineScan } from 'lockproof-engine/scans';
-import { isDistinctive, isPieceOf, wordsOf } from '../../semantic/strings/key-patterns.js';
 import { fileOf, limitSearch, nodesIn, openProgram, spanOf } from '../../semantic/sources.js';
 import { once } from '../../support/once.js';
 import { escapeRegExp } from '../../support/regexp.js';

@@ -1,5 +1,6 @@
 /** The calls in one file that receive a key, as plain data. Each is a use of the lock, or a gap if no command explains it. */
 import { commandSpec } from 'lockproof-engine/commands';
+import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { outlineScript } from 'lockproof-engine/lua';
 import { markRead } from 'lockproof-engine/reads';
 import { isForcedName } from 'lockproof-engine/vocabulary';
@@ -13,7 +14,6 @@ import type { CallExpression, Node, Variable } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { isHarmlessCall } from './escapes.js';
 import { createUse, describeUses, patternOfKey } from '../records/uses.js';
-import { literalPartsOf } from '../../semantic/strings/key-patterns.js';
 import { listKeyImports } from './files.js';
 import { listFollowedCalls } from '../helpers/uses.js';
 import type { Model } from '../interfaces.js';

@@ -1,10 +1,10 @@
 /** The strings that a key expression may evaluate to. */
+import { isDistinctive } from 'lockproof-engine/key-patterns';
 import { propertyValuesOf, unwrap, wrapped } from '../../semantic/syntax/ast.js';
 import { builderOf } from '../../semantic/strings/builders.js';
 import type { Node } from '../../support/types.js';
 import { valuesOf } from '../../semantic/resolution/definitions.js';
 import { asParameter, resultsOf } from '../../semantic/syntax/functions.js';
-import { isDistinctive } from '../../semantic/strings/key-patterns.js';
 import { callersOf } from '../../semantic/resolution/references.js';
 import {
   evaluateString,

@@ -1,5 +1,5 @@
 /** Finds the tests that depend on a lock's value. Tests are not parsed, and may be in any language. */
-import { isDistinctive } from '../../semantic/strings/key-patterns.js';
+import { isDistinctive } from 'lockproof-engine/key-patterns';
 import type { SourceFile } from '../../semantic/sources.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Span } from '../../support/types.js';

@@ -1,5 +1,5 @@
 /** What the runs of a helper's callers have shown, as plain records that outlive the callers' syntax trees. */
-import { localSite, type Command, type Finding, type Sighting } from 'lockproof-engine';
+import { localSite, meetsKey, type Command, type Finding, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../locks/index.js';
 import { findFile, spanOf, textOf } from '../../semantic/sources.js';
@@ -61,9 +61,7 @@ export function findCommand({ site, keyState, baselineTrace, faultTrace }: Sight
   const sent = [...baselineTrace.commands, ...(faultTrace?.commands ?? [])].filter(({ callStack }) =>
     callStack.includes(site),
   );
-  const isOnLock = ({ effects }: Command): boolean =>
-    effects.some((effect) => effect.keyState?.symbolicKey === keyState.symbolicKey);
-  return sent.find(isOnLock) ?? sent[0];
+  return sent.find((command) => meetsKey(command, keyState)) ?? sent[0];
 }
 
 const listRuns = defineQuery('runs of callers', (model, path: string): CallerRun[] => {

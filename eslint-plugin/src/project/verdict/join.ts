@@ -91,7 +91,7 @@ function findUncheckedUses(model: Model, lock: LockFragment, summaryOf: SummaryO
     [...lock.gaps, ...lock.basis.filter(({ kind }) => kind === 'forcedChange')].map(idOfLocation),
   );
   // A wrapper's own record stands for every key with its prefix, and its plain `set` and `del` are for those that are no locks.
-  const servesOtherKeys = ({ within, callStack }: Use): boolean =>
+  const isPlainMethodOfWrapper = ({ within, callStack }: Use): boolean =>
     callStack.length === 1 &&
     !!within &&
     (isGenericName(within) || isStoringName(within) || !!commandSpec(within.toLowerCase())) &&
@@ -112,7 +112,7 @@ function findUncheckedUses(model: Model, lock: LockFragment, summaryOf: SummaryO
   };
   return lock.uses
     .filter((use) => MUTATIONS.has(use.role) && !explained.has(idOfLocation(use)) && !isChecked(use))
-    .filter((use) => !servesOtherKeys(use))
+    .filter((use) => !isPlainMethodOfWrapper(use))
     .map((use) => createGap('commandNotChecked', use, model.settingsFor(use.path).language));
 }
 

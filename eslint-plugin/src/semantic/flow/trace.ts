@@ -1,4 +1,5 @@
 /** Forward data flow: follows a value through variables, fields, containers, returns and parameters to the places that consume it. */
+import { isDistinctive } from 'lockproof-engine/key-patterns';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import {
   calledOn,
@@ -14,7 +15,6 @@ import type { Node, TSESTree } from '../../support/types.js';
 import { implementationsOf } from '../resolution/targets.js';
 import { targetOf, valuesOf } from '../resolution/definitions.js';
 import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from '../syntax/functions.js';
-import { isDistinctive } from '../strings/key-patterns.js';
 import { isLogCall } from '../effects/logging.js';
 import { PROJECT, WITHOUT_CALLERS } from '../reach.js';
 import { referencesTo } from '../resolution/references.js';

@@ -1,4 +1,5 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
+import type { KeyReading } from 'lockproof-engine';
 import {
   calledOn,
   calleeName,
@@ -291,6 +292,14 @@ export const keyPatternOf = (parts: readonly Part[]): string =>
     .map((part) => ('text' in part ? part.text : '*'))
     .join('')
     .replaceAll(/\*+/g, '*');
+
+export const keyReadingOf = (parts: readonly Part[]): KeyReading => ({
+  pattern: keyPatternOf(parts),
+  symbolicKey: identityOf(parts),
+});
+
+export const evaluateKey = (key: Node, stack?: CallStack): KeyReading =>
+  keyReadingOf(evaluateString(key, stack));
 
 const MAX_OPTIONAL_ELEMENTS = 4;
 

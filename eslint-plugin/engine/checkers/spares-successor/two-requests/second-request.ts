@@ -3,6 +3,7 @@
  * makes the call that led A to its acquire, with the same arguments.
  */
 import { callStack } from '../../../explore/call-stack.js';
+import { shareKey } from '../../../explore/commands.js';
 import { execute } from '../../../explore/execute.js';
 import type { Arrival, Overlap } from '../../../explore/plan.js';
 import type { Trace } from '../../../explore/trace.js';
@@ -29,9 +30,7 @@ export function runSecondRequest(trace: Trace, lock: KeyState, arrival: Arrival)
   const sentByB = listCommandsOfB(execute(trace.context, { ...trace.plan, overlap }));
   const attempt = sentByB.find((command) => callPathOf(command) === callPathOf(acquire));
   if (!attempt) return [];
-  const isOnSameKey = ({ effects }: Command): boolean =>
-    effects.some(({ key }) => key.id === attempt.effects[0]?.key.id);
-  return sentByB.slice(sentByB.indexOf(attempt)).filter(isOnSameKey);
+  return sentByB.slice(sentByB.indexOf(attempt)).filter((command) => shareKey(command, attempt));
 }
 
 /** What B sends while A is paused. */

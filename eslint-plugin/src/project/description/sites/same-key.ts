@@ -1,4 +1,5 @@
 /** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
+import { isOneValue } from 'lockproof-engine';
 import { isLoop } from 'lockproof-engine/syntax';
 import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
 import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.js';
@@ -7,7 +8,13 @@ import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
 import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../semantic/redis/optional-token.js';
 import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../semantic/strings/evaluate.js';
+import {
+  evaluateString,
+  identityOf,
+  keyPatternOf,
+  keyReadingOf,
+  type Part,
+} from '../../../semantic/strings/evaluate.js';
 import { bindingOf } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
@@ -17,13 +24,15 @@ import { chainOf, evaluateAt, storesValue, type Site } from './index.js';
 export const keyAt = once((site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use)));
 const identify = (node: Node): string => identityOf(evaluateString(node));
 
+/** True if a site gets the very key of an acquire: as the same value, through its handle, or from the same arguments. */
 export function hasSameKey(acquire: Site, other: Site): boolean {
   const [first, second] = [keyAt(acquire), keyAt(other)];
-  if (!acquire.inner || !other.inner) return identityOf(first) === identityOf(second);
+  const isOne = isOneValue(keyReadingOf(first), keyReadingOf(second));
+  if (!acquire.inner || !other.inner) return isOne;
   const hasHandle = receivesHandle(other, acquire);
   if (hasHandle && keyPatternOf(second) === '*') return true;
   if (!hasHandle && haveOtherReceivers(acquire, other)) return false;
-  if (identityOf(first) === identityOf(second)) return true;
+  if (isOne) return true;
   // Two helpers may each compute the key from the same arguments, in steps that cannot be evaluated.
   const spell = (parts: readonly Part[]): string =>
     parts.map((part) => ('text' in part ? part.text : textOf(part.node))).join('');

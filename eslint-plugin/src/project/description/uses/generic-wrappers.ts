@@ -1,4 +1,5 @@
 /** The operands and replies of commands that a function such as `cache.del(key)` forwards for any key. */
+import { isOneValue } from 'lockproof-engine';
 import { isFunction } from 'lockproof-engine/syntax';
 import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { argumentOfJson } from '../../../semantic/effects/built-ins.js';
@@ -20,7 +21,7 @@ import {
   isSkipped,
   type StringArgument,
 } from '../../../semantic/flow/string-argument.js';
-import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings/evaluate.js';
+import { evaluateKey, evaluateString, type CallStack } from '../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
@@ -96,7 +97,7 @@ export function wholeKeyOf({ command, key, wrappers }: JavaScriptUse): [Node, Ca
 }
 
 export const namesSameKey = (one: JavaScriptUse, other: JavaScriptUse): boolean =>
-  identityOf(evaluateString(...wholeKeyOf(one))) === identityOf(evaluateString(...wholeKeyOf(other)));
+  isOneValue(evaluateKey(...wholeKeyOf(one)), evaluateKey(...wholeKeyOf(other)));
 
 /** The parameter that a wrapper stores, if it leaves a string as it is. */
 export function valueParameterOf(value: Node): Parameter | null {

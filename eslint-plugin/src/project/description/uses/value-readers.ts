@@ -2,9 +2,10 @@
  * Finds the readers of a lock by its value rather than its key. Code that compares a reply with the stored constant depends on
  * the lock unless its key is visibly another one, however that key is built.
  */
+import { compareKeys } from 'lockproof-engine';
 import { defineScan } from 'lockproof-engine/scans';
 import { groupBy } from '../../../support/groups.js';
-import { escapeRegExp, matchesGlob } from '../../../support/regexp.js';
+import { escapeRegExp } from '../../../support/regexp.js';
 import { calleeName, wrapped } from '../../../semantic/syntax/ast.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -32,7 +33,7 @@ export function findValueReaders(key: Node, stack: CallStack, value: Node): Valu
   return reads.flatMap((call) => {
     const patterns = call.arguments[0] ? listPatterns(call.arguments[0]) : [];
     const fitting = own.filter((one) =>
-      patterns.some((pattern) => matchesGlob(one, pattern) || matchesGlob(pattern, one)),
+      patterns.some((pattern) => compareKeys({ pattern: one }, { pattern }).value !== 'different'),
     );
     const isEvident = fitting.some((one) => one !== '*') || patterns.includes('*');
     return fitting.length > 0 ? { call, isEvident } : [];

@@ -1,4 +1,5 @@
 /** Decides whether a script and its warning go into one function of the file, rather than to each release or renewal. */
+import { isOnePattern } from 'lockproof-engine';
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Site } from '../../../../project/description/sites/index.js';
@@ -17,7 +18,7 @@ import {
   sourceOf,
   textOf,
 } from '../../../../semantic/sources.js';
-import { evaluateString, keyPatternOf } from '../../../../semantic/strings/evaluate.js';
+import { evaluateKey } from '../../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../../semantic/types/infer.js';
 import { resolve } from '../../../../semantic/resolution/values.js';
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
@@ -107,10 +108,8 @@ function onlySends(fn: FunctionNode, sent: RedisCommand): boolean {
 
 const isSameClient = (one: Node, other: Node): boolean => textOf(resolve(one)) === textOf(resolve(other));
 
-function namesKey({ keys }: RedisCommand, key: Node): boolean {
-  const pattern = keyPatternOf(evaluateString(key));
-  return pattern !== '*' && keys.every((other) => keyPatternOf(evaluateString(other)) === pattern);
-}
+const namesKey = ({ keys }: RedisCommand, key: Node): boolean =>
+  keys.every((other) => isOnePattern(evaluateKey(key).pattern, evaluateKey(other).pattern));
 
 /** True if the expression reads a variable of a function. */
 const isLocal = (expression: Node): boolean =>

@@ -1,10 +1,11 @@
 /** Matches a DEL of the lock together with other keys. */
+import { areReadAlike, isOneValue } from 'lockproof-engine';
 import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { isPure } from '../../../../semantic/effects/purity.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
-import { evaluateString, identityOf, keyPatternOf } from '../../../../semantic/strings/evaluate.js';
+import { evaluateKey, evaluateString } from '../../../../semantic/strings/evaluate.js';
 import { functionOf, isCallback, isOptionalChain } from '../../../../semantic/syntax/ast.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
@@ -23,8 +24,6 @@ export interface OtherKeys {
   readonly isArray: boolean;
 }
 
-const patternOf = (key: Node): string => keyPatternOf(evaluateString(key));
-
 /** @param read the GET of a check that stays in front of the command */
 export function matchOtherKeys(
   { call, command, key, guard, wrappers }: JavaScriptUse,
@@ -39,10 +38,9 @@ export function matchOtherKeys(
   const keys = command.keys.filter((one) => one !== key);
   const isHeldKey = site
     ? isPaired(site) && pairedSitesOf(site).every((own) => own.partners.some((one) => hasSameKey(one, own)))
-    : !!read?.arguments[0] &&
-      identityOf(evaluateString(read.arguments[0])) === identityOf(evaluateString(key));
+    : !!read?.arguments[0] && isOneValue(evaluateKey(read.arguments[0]), evaluateKey(key));
   // A second key of this lock needs a release of its own, and the call counts as one use.
-  const isOnlyLock = isHeldKey && keys.every((one) => patternOf(one) !== patternOf(key));
+  const isOnlyLock = isHeldKey && keys.every((one) => !areReadAlike(evaluateKey(one), evaluateKey(key)));
   const maySplit =
     isPure(call.callee) && !isOptionalChain(call) && list.every((one) => one && mayReorder(one));
   const standsAlone = !!statement && !!statementsIn(statement.parent);
@@ -63,4 +61,4 @@ const mayReorder = (key: Node): boolean =>
   key.type !== 'SpreadElement' &&
   (isPure(key) ||
     evaluateString(key).every((part) => 'text' in part || isPure(part.node)) ||
-    (key.type === 'CallExpression' && patternOf(key) !== '*' && key.arguments.every(isPure)));
+    (key.type === 'CallExpression' && evaluateKey(key).pattern !== '*' && key.arguments.every(isPure)));

@@ -1,5 +1,5 @@
 /** Checks the move of one request, whose helpers go on serving their other callers as before. */
-import { localSite, storesArgumentOf } from 'lockproof-engine';
+import { areReadAlike, localSite, readKey, storesArgumentOf } from 'lockproof-engine';
 import { chainOf, isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
 import {
@@ -110,7 +110,7 @@ function assertReleasesItself({ lock, sighting, route: sites }: SelectedRequest)
   const other = lock.commands.find(
     ({ command, effect }) =>
       effect.kind === 'delete' &&
-      effect.keyState?.pattern === sighting.keyState.pattern &&
+      areReadAlike(effect.keyState ?? readKey(effect.key), sighting.keyState) &&
       !sites.some((site) => site.partners.length > 0 && command.callStack.includes(site.call)),
   );
   if (other) decline('noRequest', localSite(other.command));

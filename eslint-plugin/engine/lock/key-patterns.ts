@@ -1,6 +1,6 @@
 /** Relations between key patterns such as `job:lock:*`, in which `*` is a hole for a run-time value. */
-import { hasLockWord } from 'lockproof-engine/vocabulary';
-import { matchesGlob } from '../../support/regexp.js';
+import { matchesGlob } from '../glob.js';
+import { hasLockWord } from '../knowledge/vocabulary.js';
 
 /** False for a bare id or word, which a program may also use for other things than the key. */
 export const isDistinctive = (text: string): boolean => /\w[:_./-]|[:_./-]\w|[a-z][A-Z]/.test(text);
@@ -22,13 +22,13 @@ export function covers(general: string, specific: string): boolean {
   return new RegExp(`^${source}$`).test(specific);
 }
 
-/** True if a string of the pattern `other` counts as the key `own`. */
-export const isSameKey = (own: string, other: string): boolean =>
+/** True if the search for the key `own` follows a string of the pattern `other`, which need not be a key at all. */
+export const isSpellingOf = (own: string, other: string): boolean =>
   covers(own, other) || (covers(other, own) && hasLockWord(other));
 
 /** True if the string is the key, or further concatenation may make it the key. */
 export const isPieceOf = (own: string, other: string): boolean =>
-  other.split('*').every((piece) => own.includes(piece)) || isSameKey(own, other);
+  other.split('*').every((piece) => own.includes(piece)) || isSpellingOf(own, other);
 
 /** The text before the first hole; empty without one. */
 const prefixOf = (pattern: string): string => pattern.slice(0, Math.max(0, pattern.indexOf('*')));
