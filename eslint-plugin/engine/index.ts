@@ -46,6 +46,7 @@ export {
 export { isConstructedWithKey, isLibrary, replacementMethod } from './knowledge/libraries.js';
 export { isGenericName, isOwnerName } from './knowledge/vocabulary.js';
 export * from './lock/key.js';
+export { handlesFailure, isRollback } from './lock/releases.js';
 export type { ProjectNames } from './models/index.js';
 export { OPAQUE_WRAPPER } from './models/opaque-wrapper.js';
 export { patternOf } from './models/redis/keys.js';

@@ -357,6 +357,10 @@ export function propertyName(node: Node): string | null {
 export const isFinallyBlock = (node: Node): boolean =>
   node.parent?.type === 'TryStatement' && node.parent.finalizer === node;
 
+/** True in a `catch` clause, and in the handler of a rejected promise. */
+export const isInCatch = (site: Node): boolean =>
+  ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);
+
 export const isInFinally = (site: Node): boolean => ancestorsOf(site).some(isFinallyBlock);
 
 /** The `try` statements whose `finally` holds a node. */

@@ -3,30 +3,18 @@ import { callStack, hasSameCalls, listSites } from '../explore/call-stack.js';
 import { actsOn } from '../explore/commands.js';
 import { flipBranch } from '../explore/plan.js';
 import { blameSite } from '../explore/sites.js';
-import { isSettled } from '../explore/trace-queries.js';
+import { isSettled, listChoices, type Choice } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, type Value } from '../interpreter/values.js';
 import { isFailureHandlerName } from '../knowledge/vocabulary.js';
 import { isOfHolder } from '../lock/key-on-path.js';
+import { handlesFailure, listChoicesAfter, testsResultOf } from '../lock/releases.js';
 import { tracesWithKey } from '../lock/trace-index.js';
 import { commandsWith } from '../lock/uses.js';
 import { msOfTtl } from '../models/redis/commands.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import {
-  ancestorsOf,
-  contains,
-  functionAround,
-  functionName,
-  isInFinally,
-  protectedBlockOf,
-  type Node,
-  type TSESTree,
-} from '../syntax.js';
+import { contains, functionName, isInFinally, type Node } from '../syntax.js';
 import type { Facts } from './facts.js';
-
-export const isInCatch = (site: Node): boolean =>
-  ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);
 
 const endsWithError = ({ stepResults }: Trace): boolean => stepResults.some(({ threw }) => threw);
 
@@ -48,7 +36,7 @@ export function isReleasedAfterWork(facts: Facts): boolean {
     const isDefaultPath = !baselineTrace.plan.branchOverrides && !baselineTrace.plan.goal;
     // A path that keeps the key and leaves work undone leaks the lock. Without a lock's name, it has to be a side path that does less.
     const isLeak = (kept: readonly TraceEvent[]): boolean =>
-      facts.names.lockKey && !command.callStack.some(isInCatch)
+      facts.names.lockKey && !handlesFailure(command.callStack, keyState.acquire.callStack)
         ? listAwaited(work).some((site) => !listAwaited(kept).includes(site))
         : isDefaultPath && listAwaited(kept).length < listAwaited(work).length;
     return !endsWithError(baselineTrace) && workIfKept.every(isLeak);
@@ -67,8 +55,8 @@ export const isCutShortAfterWork = ({ baselineTrace, keyState, mutations }: Fact
 /** True if the key stays set on some path whose work succeeds. */
 export const isKeptAfterWork = (facts: Facts): boolean => workOnKeepingPaths(facts).length > 0;
 
-export const isDeletedOnlyInCatch = ({ mutations, keyState }: Facts): boolean =>
-  mutations.every(({ command }) => isInCatch(blameSite(command, keyState.key)));
+export const isDeletedOnlyInCatch = ({ mutations, keyState: { acquire, key } }: Facts): boolean =>
+  mutations.every(({ command }) => handlesFailure([blameSite(command, key)], acquire.callStack));
 
 /** True if each delete is in a handler such as `fallback` in `attempt({ run, fallback })`. Unread code is taken to call them all. */
 export const isDeletedOnlyByFailureHandler = ({ mutations, keyState: { acquire } }: Facts): boolean =>
@@ -136,17 +124,11 @@ function failsOnlyInCaller({ server }: Trace, { keyState: { acquire }, mutations
 
 /** The other side of `if (!sent) await release(key)` in another file, whose branches exploration does not flip. */
 function replayOtherOutcomes({ baselineTrace, keyState, mutations, replay }: Facts): Trace[] {
-  const { run, plan, context } = baselineTrace;
+  const { plan, context } = baselineTrace;
   return mutations.flatMap(({ command }) => {
-    const test = run.branches.findLast(
-      ({ site, condition }) =>
-        site?.type === 'IfStatement' &&
-        command.callStack.some((call) => contains(site, call)) &&
-        !contains(context.program, site) &&
-        workUnder(keyState, baselineTrace, command).some(
-          ({ result }) => result && derivesFrom(condition, result),
-        ),
-    );
+    const test = listChoices(command.callStack, baselineTrace)
+      .flatMap(({ side, branches }) => (contains(context.program, side) ? [] : branches.toReversed()))
+      .find((branch) => testsResultOf(workUnder(keyState, baselineTrace, command), branch));
     return test ? replay(flipBranch(plan, test)) : [];
   });
 }
@@ -157,71 +139,11 @@ function haveSameCallers(a: Command, b: Command): boolean {
   return callStack(a).every(({ fn }, depth) => fn === callers[depth]?.fn);
 }
 
-/** True for `if (!receipt.ok) await redis.del(key)`: the release is under a condition that the first work is not. */
-function dependsOnOutcome(
-  release: Command,
-  work: readonly TraceEvent[],
-  { baselineTrace: trace, names }: Facts,
-): boolean {
-  const [first] = work;
-  // A named lock may look something up, and do most of its work and its release under `if (found)`.
-  const holdsWork = (node: Node): boolean => {
-    const inside = work.filter((event) =>
-      listSites(event.site, event.scope).some((site) => contains(node, site)),
-    );
-    return names.lockKey && 2 * listAwaited(inside).length > listAwaited(work).length;
+/** True for `if (!receipt.ok) await redis.del(key)`. A named lock may also do most of its work, and its release, under `if (found)`. */
+function dependsOnOutcome(release: Command, work: readonly TraceEvent[], facts: Facts): boolean {
+  const holdsWork = ({ side }: Choice): boolean => {
+    const inside = work.filter(({ site, scope }) => listSites(site, scope).some((at) => contains(side, at)));
+    return facts.names.lockKey && 2 * listAwaited(inside).length > listAwaited(work).length;
   };
-  const workSites = first ? listSites(first.site, first.scope) : [];
-  return release.callStack.some((call) =>
-    ancestorsOf(call).some(
-      (node) =>
-        node.type === 'IfStatement' &&
-        !holdsWork(node.consequent) &&
-        !definesReleaseAhead(node, call, workSites) &&
-        !ignoresWork(node, release, trace) &&
-        !workSites.some((site) => contains(node, site) && !contains(node.test, site)),
-    ),
-  );
-}
-
-/** True for `if (acquired) return { release: () => … }`, which only makes the closure, and does so before any work. */
-function definesReleaseAhead(
-  statement: TSESTree.IfStatement,
-  call: Node,
-  workSites: readonly Node[],
-): boolean {
-  const fn = functionAround(statement);
-  return (
-    fn !== functionAround(call) &&
-    !workSites.some((site) => functionAround(site) === fn && site.range[0] < statement.test.range[1])
-  );
-}
-
-/** True for `if (!options.keep)` and `if (Date.now() < deadline)`, which test nothing that the work produces. */
-function ignoresWork(statement: TSESTree.IfStatement, release: Command, { run }: Trace): boolean {
-  const tests = run.branches.filter(
-    ({ site }) => site && (site === statement || contains(statement.test, site)),
-  );
-  return (
-    tests.length > 0 &&
-    tests.every(({ condition }) => isMadeOfInputs(condition) || countsKeys(condition, release))
-  );
-}
-
-/** True for the `keys.length` of `if (keys.length) await redis.del(...keys)`. */
-function countsKeys(condition: Value, release: Command): boolean {
-  if (condition.kind !== 'unknown') return false;
-  const [of] = condition.from;
-  if (condition.origin === 'computed') return condition.from.some((part) => countsKeys(part, release));
-  return of?.kind === 'list' && release.effects.some(({ key }) => of.items.some(({ id }) => id === key.id));
-}
-
-/** The request's arguments, the environment, the clock and constants. */
-export function isMadeOfInputs(value: Value): boolean {
-  if (value.kind === 'constant') return true;
-  if (value.kind === 'fresh') return value.source === 'clock';
-  if (value.kind !== 'unknown') return false;
-  if (value.origin === 'parameter' || value.path[0] === 'process') return true;
-  const isDerived = value.origin === 'member' || value.origin === 'computed';
-  return isDerived && value.from.length > 0 && value.from.every(isMadeOfInputs);
+  return !!work[0] && !listChoicesAfter(work[0], release, facts.baselineTrace).every(holdsWork);
 }

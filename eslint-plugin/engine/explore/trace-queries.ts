@@ -2,6 +2,7 @@
 import type { Branch, TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, type Value } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { ancestorsOf, contains, isLoop, type Node } from '../syntax.js';
 import { callStack, enclosingHandler, entryOf } from './call-stack.js';
 import { actsOn, readsKey, scansKeys } from './commands.js';
 import type { StepResult, Trace } from './trace.js';
@@ -86,3 +87,24 @@ export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boo
   };
   return runsIn(a, b) || runsIn(b, a);
 }
+
+/** An `if`, `case`, `?:`, `&&` or `||` that decides whether some code runs. */
+export interface Choice {
+  readonly test: Node;
+  readonly side: Node;
+  /** Empty if the run knew the value of the test. */
+  readonly branches: readonly Branch[];
+}
+
+/** The choices that lead to some calls, innermost first. */
+export const listChoices = (calls: readonly Node[], { run }: Trace): Choice[] =>
+  calls
+    .flatMap((call) => [call, ...ancestorsOf(call)])
+    .flatMap((side) => {
+      const { parent } = side;
+      if (!parent || isLoop(parent)) return [];
+      const test = parent.type === 'LogicalExpression' ? parent.left : 'test' in parent && parent.test;
+      if (!test || test === side) return [];
+      const branches = run.branches.filter(({ site }) => site && (site === parent || contains(test, site)));
+      return { test, side: parent.type === 'SwitchCase' ? parent : side, branches };
+    });

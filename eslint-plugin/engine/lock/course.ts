@@ -1,11 +1,10 @@
-/** How the request that acquires a key ends: with the key kept, released, or only rolled back. */
+/** What the request that acquires a key does on one path: its work, and its release if it has one. */
 import { runsAtExit } from '../explore/call-stack.js';
 import { comparesToken, namesKey } from '../explore/commands.js';
 import { isSameRequest, stepOf } from '../explore/trace-queries.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, somePart, type Value } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { contains } from '../syntax.js';
 import type { KeyOnPath } from './key-on-path.js';
 import { listMissedDeletes } from './key.js';
 import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.js';
@@ -68,40 +67,3 @@ export function deletesRelayedKey(command: Command, { key, pattern }: KeyState):
     (effect) => !effect.keyState && somePart(effect.key, isRelay, inputsOf),
   );
 }
-
-/**
- * The path on which the request succeeds and keeps its key, if each path that releases is a rollback. A path that keeps the key
- * but does less than one that releases is a leak, as with an early `return`.
- */
-export function findKeepingCourse(courses: readonly Course[]): Course | undefined {
-  const releasing = courses.filter(({ release }) => release);
-  return courses
-    .filter(({ release, hasFailed, path }) => !release && !hasFailed && !path.baselineTrace.stopped)
-    .toSorted((a, b) => countWork(b) - countWork(a))
-    .find((kept) => releasing.every((course) => isRollback(course, kept)));
-}
-
-/** A rollback follows a failure, comes before the end of the work, or depends on its result, as in `if (!row) await release()`. */
-function isRollback(course: Course, kept: Course): boolean {
-  // What the request does either way, as after an early `return` from the function that locks, is not the work that it keeps the key for.
-  const isOwn = ({ site }: TraceEvent): boolean =>
-    course.work.some((each) => each.site === site) || course.rest.every((each) => each.site !== site);
-  const [done, whole] = [countWork(course), countWork({ work: kept.work.filter(isOwn) })];
-  return course.hasFailed || done < whole || (done === whole && releasesOnCondition(course));
-}
-
-/** True if a condition after the acquire has chosen the release. An early `return` before it only skips the release. */
-const releasesOnCondition = ({ path: { baselineTrace, keyState }, release }: Course): boolean =>
-  baselineTrace.run.branches.some(({ site, eventIndex }) => {
-    const choice = site?.type === 'IfStatement' || site?.type === 'SwitchCase' ? site : site?.parent;
-    return (
-      !!choice &&
-      eventIndex > keyState.acquire.eventIndex &&
-      !!release?.callStack.some(
-        (call) => contains(choice, call) && !(choice.type === 'IfStatement' && contains(choice.test, call)),
-      )
-    );
-  });
-
-/** Counts call sites, so that a retry or a longer loop is not more work. */
-const countWork = ({ work }: Pick<Course, 'work'>): number => new Set(work.map(({ site }) => site)).size;

@@ -86,3 +86,13 @@ export const isRead = (pattern: string, traces: readonly Trace[]): boolean =>
 
 export const storesOwner = ({ value }: KeyState): boolean =>
   hasFresh(value) || isOwnerName(wordsOf({ key: value }));
+
+/** The request's arguments, the environment, the clock and constants. */
+export function isMadeOfInputs(value: Value): boolean {
+  if (value.kind === 'constant') return true;
+  if (value.kind === 'fresh') return value.source === 'clock';
+  if (value.kind !== 'unknown') return false;
+  if (value.origin === 'parameter' || value.path[0] === 'process') return true;
+  const isDerived = value.origin === 'member' || value.origin === 'computed';
+  return isDerived && value.from.length > 0 && value.from.every(isMadeOfInputs);
+}

@@ -22,7 +22,7 @@ import {
   type Trace,
 } from 'lockproof-engine';
 import { addTo, groupBy } from '../support/groups.js';
-import { joinLifetimes, type Lifetime } from 'lockproof-engine/lifetimes';
+import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileFacts } from '../semantic/redis/file.js';
 import type { Node } from '../support/types.js';
@@ -42,14 +42,11 @@ export interface TracedCommand {
   readonly trace: Trace;
 }
 
-export interface FileLock {
+export interface FileLock extends Pick<LockOnPath, 'isKept' | 'lifetime' | 'roles'> {
   readonly confidence: Confidence;
   readonly evidence: readonly Evidence[];
   /** Null if another file acquires it. */
   readonly acquire: LockCall | null;
-  readonly lifetime: Lifetime;
-  /** True if its request keeps the key for a later one, whether or not that one's release was found. */
-  readonly isKept: boolean;
   readonly token: LockToken;
   /** What the absence of a finding rests on. */
   readonly bases: readonly Basis[];
@@ -228,6 +225,7 @@ function mergePaths(paths: Paths, results: Results, calls: CallDescriber, { cros
       paths.map(({ lifetime, keyState }) => ({ lifetime, depth: keyState.acquire.callStack.length })),
     ),
     isKept: paths.some(({ isKept }) => isKept),
+    roles: [...new Set(paths.flatMap(({ roles }) => roles))],
     token: describeToken(keyState, findings, bases),
     sightings,
     bases,

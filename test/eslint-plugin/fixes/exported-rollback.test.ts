@@ -95,3 +95,44 @@ describe.each([BY_SCRIPT, BY_GET, BLINDLY])('with a constant and `%s`', (release
     }
   });
 });
+
+describe('a general `unlock(key)` that is exported', () => {
+  const fix = async (work: string) => {
+    const { files, locks } = await fixProject({
+      'seats.js': `${START}export async function unlock(key) { await redis.del(key); }
+export async function reserve(seat, db, options) {
+  const key = 'lock:seat:' + seat;
+  // lockproof: lock
+  if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
+  ${work}
+}`,
+    });
+    expect(locks).not.toEqual([]);
+    return files['seats.js'];
+  };
+
+  test.each([
+    'try { await db.book(seat); } catch (error) { await unlock(key); throw error; }',
+    'await db.book(seat).catch(async (error) => { await unlock(key); throw error; });',
+    'return db.book(seat).catch(() => unlock(key));',
+    'await db.book(seat).then((row) => row.id, () => unlock(key));',
+    'const undo = () => unlock(key); await db.book(seat).catch(undo);',
+    'let isDone = false; try { await db.book(seat); isDone = true; } finally { if (!isDone) await unlock(key); }',
+    'try { return await db.book(seat); } catch (error) { console.error(error); } await unlock(key);',
+    'if (!(await db.book(seat))) await unlock(key);',
+    '(await db.book(seat)) || (await unlock(key));',
+    "const [result] = await Promise.allSettled([db.book(seat)]); if (result.status === 'rejected') await unlock(key);",
+    'if (options.isClosed) { await unlock(key); return; } await db.book(seat);',
+    'db.book(seat, (error) => { if (error) unlock(key); });',
+  ])('gets no token from a safe fix if it rolls back: %s', async (work) => {
+    expect(await fix(work)).not.toContain('randomUUID');
+  });
+
+  test.each([
+    'await db.book(seat).finally(() => unlock(key));',
+    'await db.book(seat).catch(async (error) => { await unlock(key); throw error; }); await unlock(key);',
+    'if (options.isPaid) { await db.book(seat); await unlock(key); } else await db.reject(seat);',
+  ])('gets one if it ends a section: %s', async (work) => {
+    expect(await fix(work)).toContain('randomUUID');
+  });
+});

@@ -1,11 +1,10 @@
 /** Recognises a request that is written to go on without the lock, as opposed to one whose `return` is missing. */
-import { isInCatch } from '../../classify/success-path.js';
 import { callStack, commonCall } from '../../explore/call-stack.js';
 import { comparesToken, namesKey } from '../../explore/commands.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { commandsWith } from '../../lock/uses.js';
 import type { Command } from '../../models/redis/server.js';
-import { contains, listFinalizedTries } from '../../syntax.js';
+import { contains, isInCatch, listFinalizedTries } from '../../syntax.js';
 import type { LockContext } from '../context.js';
 import { findReplyConsumer } from './refusal.js';
 

@@ -1,11 +1,11 @@
 /** A lock counts as a section unless a run shows that it is kept. That is a guess if no run has seen how its request goes on. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isInCatch } from '../../classify/success-path.js';
 import type { Located } from '../../explore/call-stack.js';
 import type { Guess } from '../../interpreter/values.js';
 import { runContended } from '../../lock/contended-run.js';
 import { describeCourse, type Course } from '../../lock/course.js';
 import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
+import { handlesFailure } from '../../lock/releases.js';
 import { listBranchesOn, listInformed, type Runs } from './runs.js';
 
 export function findUnseenCourse({ lock }: Runs): Located | undefined {
@@ -24,7 +24,9 @@ export function findUnseenCourse({ lock }: Runs): Located | undefined {
 
 /** A hold too is released in a `catch`, which a run also enters when it is cut. */
 const showsSection = (course: Course): boolean =>
-  !!course.release && !course.release.callStack.some(isInCatch) && !findMisreading(course);
+  !!course.release &&
+  !handlesFailure(course.release.callStack, course.path.keyState.acquire.callStack) &&
+  !findMisreading(course);
 
 /** An acquire whose key comes out of unread code may be that of a release which has none. */
 const findUnreadKey = ({ traces }: KeyOnPath): Guess | undefined =>

@@ -2,9 +2,10 @@
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { creationKind } from '../../explore/commands.js';
 import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.js';
-import { describeCourse, findKeepingCourse } from '../../lock/course.js';
+import { describeCourse } from '../../lock/course.js';
 import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
 import { areReadAlike } from '../../lock/key.js';
+import { findKeepingCourse, listRoles, type ReleaseRole } from '../../lock/releases.js';
 import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { isEndedLater, isKeptForLater } from './hold.js';
@@ -14,11 +15,13 @@ export interface Life {
   readonly lifetime: Lifetime;
   /** True if the request keeps the key for a later one. That makes it a hold once a release is found, in whichever file. */
   readonly isKept: boolean;
+  /** The request's own releases, on all of its paths. */
+  readonly roles: readonly ReleaseRole[];
 }
 
 export type LifeOf = (key: KeyOnPath) => Life;
 
-const LEADERSHIP: Life = { lifetime: 'leadership', isKept: false };
+const LEADERSHIP: Life = { lifetime: 'leadership', isKept: false, roles: [] };
 
 /** @param keys the file's classified keys, which include the paths with a failure and those with a second request */
 export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
@@ -46,7 +49,7 @@ export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
       .filter((other) => !isAcquiredElsewhere(other.keyState) && isOfSameLock(other.keyState, keyState))
       .map((other) => ({ ...ofAcquire(other), depth: other.keyState.acquire.callStack.length }));
     const elsewhere = baselineTrace.context.crossFile?.lifetimes?.get(sharedPattern(keyState.pattern) ?? '');
-    return { lifetime: elsewhere ?? joinLifetimes(acquires), isKept: false };
+    return { lifetime: elsewhere ?? joinLifetimes(acquires), isKept: false, roles: [] };
   };
   return (key) => (isAcquiredElsewhere(key.keyState) ? ofRelease(key) : ofAcquire(key));
 }
@@ -71,5 +74,6 @@ function decide(key: KeyOnPath, keys: readonly KeyOnPath[]): Life {
   const kept = findKeepingCourse(courses);
   if (isLeadership(key, { courses, kept, onKey })) return LEADERSHIP;
   const isKept = !!kept && isKeptForLater(kept, onKey);
-  return { lifetime: isKept && isEndedLater(kept, courses, onKey) ? 'hold' : 'section', isKept };
+  const lifetime = isKept && isEndedLater(kept, courses, onKey) ? 'hold' : 'section';
+  return { lifetime, isKept, roles: listRoles(courses, kept) };
 }

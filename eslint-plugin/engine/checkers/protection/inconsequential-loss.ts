@@ -1,21 +1,21 @@
 /** Recognises releases and renewals whose result the program may ignore, because a lost lease would have harmed no work. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { hasCall } from '../../classify/behaviour.js';
-import { isInCatch } from '../../classify/success-path.js';
 import { callStack, commonCall, entryOf, siteWithin } from '../../explore/call-stack.js';
 import { catchAround } from '../../explore/failures.js';
-import { isAfterScan, stepIndexOf } from '../../explore/trace-queries.js';
+import { isAfterScan, listChoices, stepIndexOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
+import { handlesFailure } from '../../lock/releases.js';
 import { hasEffect, type KeyUse } from '../../lock/uses.js';
 import { isWrite, queriesOf } from '../../models/databases/queries.js';
 import { msOfTtl } from '../../models/redis/commands.js';
 import { causes, type Command, type KeyState } from '../../models/redis/server.js';
 import {
-  ancestorsInFunction,
   ancestorsOf,
   contains,
   exitsBlock,
+  functionAround,
   isFunction,
   nodesOfType,
   parameterNames,
@@ -44,7 +44,8 @@ const findRequest = (keyState: KeyState, command: Command): ReturnType<typeof co
   isAcquiredElsewhere(keyState) ? null : commonCall(keyState.acquire, command);
 
 /** True for `if (await isDone()) { await release(); return; }` under the lock, before anything is written. */
-export function backsOut({ run, commands, events }: Trace, keyState: KeyState, release: Command): boolean {
+export function backsOut(trace: Trace, keyState: KeyState, release: Command): boolean {
+  const { run, commands, events } = trace;
   const { acquire } = keyState;
   const request = findRequest(keyState, release);
   if (!request) return false;
@@ -54,27 +55,13 @@ export function backsOut({ run, commands, events }: Trace, keyState: KeyState, r
   if (writesDatabase || writesRedis) return false;
   const call = siteWithin(request, release);
   const hasCalled = events.some(({ kind }, index) => kind === 'call' && isBetween(index));
-  const sides = listChosenSides(call, acquire);
+  // The reply of the acquire leaves `if (acquired)` no choice.
+  const sides = listChoices([call], trace)
+    .filter(({ test, branches }) => branches.length > 0 && functionAround(test) === functionAround(call))
+    .filter(({ test }) => !acquire.callStack.some((each) => contains(test.parent ?? test, each)))
+    .flatMap(({ side }): Node[] => (side.type === 'SwitchCase' ? side.consequent : [side]));
   // A call may be the work, unless the branch then exits.
-  return sides.some((side) => !hasCalled || side.some(exitsBlock));
-}
-
-/**
- * The branches and cases around a call that the run has chosen under the lock. That leaves out one which holds the acquire too, and
- * `if (acquired)`, where the acquire's reply has left no choice.
- */
-function listChosenSides(call: Node, acquire: Command): Statement[][] {
-  const { branches } = acquire.activation.run;
-  const isChosen = (choice: Node, test: Node | null): boolean =>
-    branches.some(({ site }) => site && (site === choice || (!!test && contains(test, site)))) &&
-    !acquire.callStack.some((each) => contains(choice, each));
-  return ancestorsInFunction(call).flatMap((node) => {
-    if (node.type === 'SwitchCase') return isChosen(node, node.test) ? [node.consequent] : [];
-    if (node.type !== 'IfStatement' || !isChosen(node, node.test)) return [];
-    return [node.consequent, node.alternate].flatMap((side) =>
-      side && contains(side, call) ? [[side]] : [],
-    );
-  });
+  return sides.some((side) => !hasCalled || exitsBlock(side as Statement));
 }
 
 /** True if the holder sets the last TTL of a key that it leaves to expire, as a pause after a failure. No work is left to stop. */
@@ -87,7 +74,7 @@ export function startsCooldown(
   const request = command.activation.background ? null : findRequest(keyState, command);
   const isLastUse = uses.findLast((use) => !hasEffect(use, 'refused'))?.command === command;
   if (!request?.fn || !isLastUse) return false;
-  const hasFailed = !!plan.failingCall || command.callStack.some(isInCatch);
+  const hasFailed = !!plan.failingCall || handlesFailure(command.callStack, acquire.callStack);
   const hasWorked = hasCall(events.slice(acquire.eventIndex, command.eventIndex));
   const goesOn = events
     .slice(command.eventIndex + 1)

@@ -1,5 +1,4 @@
 /** Finds a release that compares the stored value with one that it can never equal. The lock then stays held. */
-import { isMadeOfInputs } from '../../classify/success-path.js';
 import { argumentNode } from '../../explore/arguments.js';
 import { callStack, commonCall, entryCallOf } from '../../explore/call-stack.js';
 import { readsValue } from '../../explore/control-dependence.js';
@@ -11,7 +10,7 @@ import { OMITTED } from '../../interpreter/steering.js';
 import { derivesFrom, isApproximate, type Fresh, type Value } from '../../interpreter/values.js';
 import { dialectOf, libraryOfPackage } from '../../knowledge/clients.js';
 import type { KeyOnPath } from '../../lock/key-on-path.js';
-import { listRandomParts } from '../../lock/stored-value.js';
+import { isMadeOfInputs, listRandomParts } from '../../lock/stored-value.js';
 import { triesToRelease } from '../../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';

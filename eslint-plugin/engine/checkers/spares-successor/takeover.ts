@@ -1,5 +1,4 @@
 /** Reports a request that finds the lock held, reads it and then deletes or renews it: the holder may change in between. */
-import { isMadeOfInputs } from '../../classify/success-path.js';
 import { entryOf } from '../../explore/call-stack.js';
 import { comparesToken, initialValue, namesKey, readsKey } from '../../explore/commands.js';
 import { dependsOnReply, guardsCommand, readsValue } from '../../explore/control-dependence.js';
@@ -12,6 +11,7 @@ import type { Branch } from '../../interpreter/run.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { isTakeoverName } from '../../knowledge/vocabulary.js';
 import { damageToCompetitor } from '../../lock/competitor.js';
+import { isMadeOfInputs } from '../../lock/stored-value.js';
 import { hasEffect, type KeyUse } from '../../lock/uses.js';
 import type { Command, Interleaving, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, type Node } from '../../syntax.js';

@@ -4,14 +4,13 @@
  * work is given a state such as `paid` and none such as `cancelled`.
  */
 import { siteIn } from '../../checkers/section/section.js';
-import { isInCatch } from '../../classify/success-path.js';
 import { callsBelow, callStack, commonCall } from '../../explore/call-stack.js';
 import type { Trace } from '../../explore/trace.js';
 import { leavesOf, type Value } from '../../interpreter/values.js';
 import { isCancellationName, isCompletionName } from '../../knowledge/vocabulary.js';
 import type { Work } from '../../lock/work.js';
 import type { Command } from '../../models/redis/server.js';
-import { ancestorsOf, functionName, lastName, type Node } from '../../syntax.js';
+import { ancestorsOf, functionName, isInCatch, lastName, type Node } from '../../syntax.js';
 import { queryOf } from './changes.js';
 
 export function findPurpose(

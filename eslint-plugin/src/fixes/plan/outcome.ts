@@ -1,17 +1,16 @@
 /** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
-import type { Finding, FixVerifier } from 'lockproof-engine';
+import { areReadAlike, isRollback, type Finding, type FixVerifier } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
-import { chainOf, withCallers, type Site } from '../../project/description/sites/index.js';
+import { chainOf, withCallers, type Route, type Site } from '../../project/description/sites/index.js';
 import { searchSites } from '../../project/description/sites/origins.js';
 import { isOnlyPrecaution } from '../../project/description/sites/precautions.js';
-import { leavesLockHeld } from '../../project/description/sites/requests.js';
 import { keyAt } from '../../project/description/sites/same-key.js';
 import { lifetimeOf, locksThrough } from '../../project/helpers/token-callers.js';
 import { isExported } from '../../project/helpers/uses.js';
 import type { OpenFile } from '../../project/interfaces.js';
 import { isReplyTested } from '../../semantic/flow/replies.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
-import { keyPatternOf } from '../../semantic/strings/evaluate.js';
+import { keyReadingOf } from '../../semantic/strings/evaluate.js';
 import { overlaps } from '../../support/spans.js';
 import type { FunctionNode, Node } from '../../support/types.js';
 import { warnInHolders } from '../javascript/command/holder-warning.js';
@@ -49,26 +48,23 @@ export const verifyArrivals = (
       decline('noRequest', route.call);
     if (arrival === 'notFollowed') return [caveatAt('tokenNotFollowed', route.call)];
     // Code outside the project may end a key that its request keeps, with the function that rolls it back.
-    const exported = route.acquires.some((call) => keepsKey(call, file)) && findExportedRollback(route.site);
+    const exported = findExportedRollback(route, file);
     return exported ? [caveatAt('laterCallWithoutToken', exported)] : [];
   });
 
-/**
- * A section that misses its release on one branch keeps its key too. So a general `unlock(key)` counts only after an error, while
- * a function that builds this very key, such as `cancel(seat)`, always does.
- */
-function findExportedRollback(site: Site): FunctionNode | undefined {
-  const pattern = keyPatternOf(keyAt(site));
+/** Where a release may as well end a section, only a function that builds this very key counts, such as `cancel(seat)`. */
+function findExportedRollback({ acquires, site }: Route, file: OpenFile): FunctionNode | undefined {
+  // The finding may be in a helper, so the file of the request is asked.
+  const locks = acquires.flatMap((call) => locksThrough(call, file, fileOf(call).path, 'locks') ?? []);
+  const kept = locks.filter(({ isKept }) => isKept);
+  const buildsKey = (inner: Site): boolean =>
+    areReadAlike(keyReadingOf(keyAt(inner)), keyReadingOf(keyAt(site)));
   return chainOf(site)
     .slice(1)
-    .filter((inner) => leavesLockHeld(site) || keyPatternOf(keyAt(inner)) === pattern)
+    .filter((inner) => kept.some(({ roles }) => isRollback(site.call, roles) || buildsKey(inner)))
     .flatMap(({ helper }) => helper?.fn ?? [])
     .find(isExported);
 }
-
-/** The finding may be in a helper, so the file of the request is asked. */
-const keepsKey = (acquire: Node, file: OpenFile): boolean =>
-  !!locksThrough(acquire, file, fileOf(acquire).path, 'locks')?.some(({ isKept }) => isKept);
 
 /** The owner of a hold or a leadership may acquire again while it has the key. */
 export function assertOwnerIsLetIn({ file, lock, finding, node }: FixRequest, verifier: FixVerifier): void {

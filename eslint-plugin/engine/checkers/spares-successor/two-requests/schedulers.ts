@@ -2,7 +2,6 @@
  * Finds out whether a function's calls follow one another, because all of them come from one scheduler: an endless loop that awaits
  * each call, or a function that sets its own timer once the call has ended.
  */
-import { isInCatch } from '../../../classify/success-path.js';
 import type { Host } from '../../../explore/trace.js';
 import { hasDecorators } from '../../../interpreter/class-layout.js';
 import { isIterationName, isRegistrationName } from '../../../knowledge/concurrency.js';
@@ -12,6 +11,7 @@ import {
   ancestorsOf,
   functionAround,
   isFunction,
+  isInCatch,
   isOfType,
   lastName,
   someOwnNode,

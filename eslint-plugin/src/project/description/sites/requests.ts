@@ -3,6 +3,7 @@
  * from each command to its callers, one level at a time, until every release has met an acquire. Two sites meet if a trace has sent
  * both on one acquisition or, where no trace leads, if they spell the same key in one function.
  */
+import { handlesFailure } from 'lockproof-engine';
 import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
@@ -55,8 +56,10 @@ const isOpen = (site: Site | null): boolean =>
   !site ||
   (site.partners.every((partner) => isAcquire(site) && leavesLockHeld(partner)) && isOpen(site.inner));
 
-export const leavesLockHeld = ({ use, call }: Site): boolean =>
-  use.role !== 'release' || ancestorsOf(call).some(({ type }) => type === 'CatchClause');
+export function leavesLockHeld({ use, call, partners }: Site): boolean {
+  const acquires = partners.map((acquire) => acquire.call);
+  return use.role !== 'release' || handlesFailure([call], acquires);
+}
 
 const INLINE_PLACES = new Set([
   'ArrayExpression',
