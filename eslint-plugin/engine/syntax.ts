@@ -363,6 +363,16 @@ export const isInCatch = (site: Node): boolean =>
 
 export const isInFinally = (site: Node): boolean => ancestorsOf(site).some(isFinallyBlock);
 
+/** A `catch` or `finally`, as a clause or as the handler of a promise. */
+export const isCleanUpBlock = (node: Node): boolean =>
+  !!protectedBlockOf(node) ||
+  isFinallyBlock(node) ||
+  (isFunction(node) && calledName(node.parent) === 'finally');
+
+/** True in such a block, apart from the functions that are written there. */
+export const isInErrorHandler = (site: Node): boolean =>
+  !isFunction(site) && [...ancestorsInFunction(site), functionAround(site) ?? site].some(isCleanUpBlock);
+
 /** The `try` statements whose `finally` holds a node. */
 export const listFinalizedTries = (site: Node): TSESTree.TryStatement[] =>
   ancestorsOf(site)

@@ -1,7 +1,6 @@
 export type { DefectDetails } from '../knowledge/defects.js';
 export { findTtlArguments } from './ends/ttl-arguments.js';
 export { SHORTEST_TTL_MS } from './ends/ttl-unit.js';
-export { isInErrorHandler } from './section/failing-work.js';
 export { callStack } from '../explore/call-stack.js';
 export { isBookkeepingName, operationOfMethod, operationOfSql } from '../knowledge/orms.js';
 export { isNamedWrite, isResponseName, mayWrite } from '../knowledge/writes.js';

@@ -1,9 +1,8 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
-import { callStack, hasSameCalls, listSites } from '../explore/call-stack.js';
-import { actsOn } from '../explore/commands.js';
+import { callStack, listSites } from '../explore/call-stack.js';
 import { flipBranch } from '../explore/plan.js';
 import { blameSite } from '../explore/sites.js';
-import { isSettled, listChoices, type Choice } from '../explore/trace-queries.js';
+import { listChoices, type Choice } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { isFailureHandlerName } from '../knowledge/vocabulary.js';
@@ -11,8 +10,9 @@ import { isOfHolder } from '../lock/key-on-path.js';
 import { handlesFailure, listChoicesAfter, testsResultOf } from '../lock/releases.js';
 import { tracesWithKey } from '../lock/trace-index.js';
 import { commandsWith } from '../lock/uses.js';
+import { workUnder } from '../lock/work.js';
 import { msOfTtl } from '../models/redis/commands.js';
-import type { Command, KeyState } from '../models/redis/server.js';
+import type { Command } from '../models/redis/server.js';
 import { contains, functionName, isInFinally, type Node } from '../syntax.js';
 import type { Facts } from './facts.js';
 
@@ -81,18 +81,6 @@ export const hasOnlyFailingPaths = (facts: Facts): boolean =>
     (trace) =>
       endsWithError(trace) || !trace.commands.some(({ site }) => site === facts.keyState.acquire.site),
   );
-
-/** The external calls and the commands on other keys between the acquire and the release, or else the acquire of a loop's next item. */
-function workUnder(keyState: KeyState, { events, commands }: Trace, release?: Command): TraceEvent[] {
-  const own = commands.flatMap((command) => (actsOn(command, keyState) ? events[command.eventIndex] : []));
-  const { acquire } = keyState;
-  const next = commands.find((command) => command.number > acquire.number && hasSameCalls(command, acquire));
-  // A loop may also take all of its keys first, and work afterwards.
-  const isPerItem = next && events.slice(acquire.eventIndex, next.eventIndex).some(isSettled);
-  return events
-    .slice(acquire.eventIndex + 1, (release ?? (isPerItem ? next : undefined))?.eventIndex)
-    .filter((event) => event.kind === 'call' || (event.kind === 'command' && !own.includes(event)));
-}
 
 /** Lists call sites, so that the retries of a failing call are not more work. */
 const listAwaited = (work: readonly TraceEvent[]): Node[] => [

@@ -40,7 +40,7 @@ function listForeignCalls(command: Command): Activation[] {
   return home < 0 ? [] : calls.slice(0, home);
 }
 
-const isWork = ({ kind }: Value): boolean => kind === 'function' || kind === 'promise';
+const isCode = ({ kind }: Value): boolean => kind === 'function' || kind === 'promise';
 
 /**
  * True if another file spells a lock's key and has its whole section, work included, as behind `settle(order.id)`. That file's analysis
@@ -55,10 +55,10 @@ export function isSectionOfOtherFile(trace: Trace, keyState: KeyState): boolean 
     value.kind === 'constant' && value.value !== '' && pattern.includes(String(value.value));
   const given = [...call.args, ...call.args.flatMap(leavesOf)];
   const hasWork = (inner: Activation): boolean =>
-    (!!inner.fn && scanOf(inner.module).criticalSections.has(inner.fn)) || inner.args.some(isWork);
+    (!!inner.fn && scanOf(inner.module).criticalSections.has(inner.fn)) || inner.args.some(isCode);
   return (
     calls.some(hasWork) &&
-    !given.some(isWork) &&
+    !given.some(isCode) &&
     ![...given, ...leavesOf(call.self)].some(isInKey) &&
     commands.every((command) => listForeignCalls(command).includes(call)) &&
     (trace.run.isTruncated || commands.some((command) => deletes(command, keyState)))

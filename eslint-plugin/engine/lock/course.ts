@@ -1,6 +1,6 @@
 /** What the request that acquires a key does on one path: its work, and its release if it has one. */
 import { runsAtExit } from '../explore/call-stack.js';
-import { comparesToken, namesKey } from '../explore/commands.js';
+import { comparesToken } from '../explore/commands.js';
 import { isSameRequest, stepOf } from '../explore/trace-queries.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, somePart, type Value } from '../interpreter/values.js';
@@ -9,6 +9,7 @@ import type { KeyOnPath } from './key-on-path.js';
 import { listMissedDeletes } from './key.js';
 import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.js';
 import { marksAsDone, triesToRelease } from './uses.js';
+import { listWorkEvents, workUnder } from './work.js';
 
 /** One path of the acquiring request. */
 export interface Course {
@@ -25,7 +26,7 @@ export interface Course {
 export function describeCourse(path: KeyOnPath): Course {
   const { baselineTrace, keyState, uses } = path;
   const { acquire } = keyState;
-  const { events, commands, plan } = baselineTrace;
+  const { commands, plan } = baselineTrace;
   const step = stepOf(baselineTrace, acquire);
   // A release that is given the token counts even if it names another key, so that such a mistake makes no hold.
   const release = commands.find(
@@ -37,15 +38,8 @@ export function describeCourse(path: KeyOnPath): Course {
       isSameRequest(command, acquire, baselineTrace) &&
       !runsAtExit(command),
   );
-  const onKey = new Set(
-    commands.flatMap((each) => (namesKey(each, keyState) ? events[each.eventIndex] : [])),
-  );
-  const listWork = (from: number, to: number | undefined): TraceEvent[] =>
-    events
-      .slice(from + 1, to)
-      .filter((event) => (event.kind === 'call' || event.kind === 'command') && !onKey.has(event));
-  const work = listWork(acquire.eventIndex, release?.eventIndex ?? step?.events[1]);
-  const rest = release ? listWork(release.eventIndex, step?.events[1]) : [];
+  const work = workUnder(keyState, baselineTrace, release);
+  const rest = release ? listWorkEvents(baselineTrace, keyState, release.eventIndex, step?.events[1]) : [];
   return { path, release, work, rest, hasFailed: !!plan.failingCall || !!step?.threw };
 }
 

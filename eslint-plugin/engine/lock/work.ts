@@ -10,8 +10,9 @@ import {
   locateEvent,
   type Located,
 } from '../explore/call-stack.js';
+import { actsOn } from '../explore/commands.js';
 import { lastSegment } from '../explore/path.js';
-import { settledAt, stepOf } from '../explore/trace-queries.js';
+import { isSettled, settledAt, stepOf } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Activation } from '../interpreter/scope.js';
@@ -47,6 +48,29 @@ export interface Work extends Located {
 export const isWork = ({ kind, name, values }: TraceEvent): boolean =>
   kind === 'command' ||
   (kind === 'call' && !name.startsWith('new ') && !values.some((value) => value.kind === 'promise'));
+
+/** The events of a range that are work. The commands on the lock's own key are not. */
+export function listWorkEvents(
+  { events, commands }: Trace,
+  lock: KeyState,
+  after: number,
+  end?: number,
+): TraceEvent[] {
+  const own = commands
+    .filter((command) => actsOn(command, lock) || isOnKey(command, lock))
+    .map(({ eventIndex }) => events[eventIndex]);
+  return events.slice(after + 1, end).filter((event) => isWork(event) && !own.includes(event));
+}
+
+/** The work from an acquire to its release or, without one, to the next item of its loop or the end of the request. */
+export function workUnder(lock: KeyState, trace: Trace, release?: Command): TraceEvent[] {
+  const { acquire } = lock;
+  const next = trace.commands.slice(acquire.number + 1).find((command) => hasSameCalls(command, acquire));
+  // A loop may also take all of its keys first, and work afterwards.
+  const isPerItem = next && trace.events.slice(acquire.eventIndex, next.eventIndex).some(isSettled);
+  const end = release?.eventIndex ?? (isPerItem ? next.eventIndex : stepOf(trace, acquire)?.events[1]);
+  return listWorkEvents(trace, lock, acquire.eventIndex, end);
+}
 
 /** True for work that may reach beyond the process. */
 export const isExternal = ({ kind }: Work): boolean => kind !== 'sleep' && kind !== 'write';

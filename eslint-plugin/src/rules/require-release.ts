@@ -1,4 +1,5 @@
-import { isInErrorHandler, type Finding } from 'lockproof-engine';
+import { type Finding } from 'lockproof-engine';
+import { isInErrorHandler } from 'lockproof-engine/syntax';
 import { workLeftBehind } from '../semantic/effects/unawaited.js';
 import { defineRule, strictCheck } from './define-rule.js';
 import type { Text } from '../support/text.js';

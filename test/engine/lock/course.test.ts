@@ -33,3 +33,18 @@ test.each(['if (!row) await redis.del(key);', 'row || (await redis.del(key));'])
     expect(analyzeRequest(`${ACQUIRE.replace('token', '1')} ${work}`).locks).toEqual([]);
   },
 );
+
+test('a constructor is no work, so it does not make a rollback the end of a section', () => {
+  expect(reasonsOf(`${ACQUIRE} if (!(await book(seat))) { new Timer(); ${RELEASE}; }`)).toEqual([
+    'onOutcome',
+  ]);
+});
+
+test.each([
+  ['new Timer();', false],
+  ['await redis.ttl(key);', false],
+  ['await book(seat);', true],
+])('the reply of a release after `%s` matters: %s', (between, matters) => {
+  const { findings } = analyzeRequest(`${ACQUIRE} ${between} ${RELEASE};`);
+  expect(findings.some(({ defect }) => defect === 'uncheckedRelease')).toBe(matters);
+});

@@ -66,12 +66,12 @@ function findWorkAfterLog({
     baselineTrace.events.slice(acquire.eventIndex + 1).flatMap(({ callee }) => callee?.id ?? []),
   );
   const events = trace.events.slice(acquire.eventIndex + 1);
-  const isWork = ({ kind, site, callee }: TraceEvent): boolean =>
+  const isAsUsual = ({ kind, site, callee }: TraceEvent): boolean =>
     kind !== 'log' && (usual.has(site) || callees.has(callee?.id ?? ''));
   const logged = events.findIndex(
     (event) => event.kind === 'log' && isInConsumer(event) && !usual.has(event.site) && !isInHandler(event),
   );
-  const work = logged < 0 ? [] : events.slice(logged).filter(isWork);
+  const work = logged < 0 ? [] : events.slice(logged).filter(isAsUsual);
   // A helper that returns a release which does nothing leaves the work to its caller.
   return work.findLast(isInConsumer) ?? work.at(-1);
 }

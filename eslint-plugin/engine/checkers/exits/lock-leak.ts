@@ -8,9 +8,8 @@ import type { Activation } from '../../interpreter/scope.js';
 import { isParameter } from '../../interpreter/values.js';
 import { runContended } from '../../lock/contended-run.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
+import { ancestorsOf, isInErrorHandler, isLoop, type Node } from '../../syntax.js';
 import type { Report } from '../context.js';
-import { isInErrorHandler } from '../section/failing-work.js';
 import { describeOrder, isUnderLock, siteIn, type Section } from '../section/section.js';
 import { isWaitedFor } from '../section/waiting.js';
 

@@ -261,9 +261,9 @@ const describeEvents = ({ events }: Trace): string =>
 
 /** Commands on other keys count as work. */
 function stopsCommands(baselineTrace: Trace, lost: Trace, keyState: KeyState): boolean {
-  const isWork = (command: Command): boolean =>
+  const isOnOtherKey = (command: Command): boolean =>
     !command.activation.background && !namesKey(command, keyState);
-  return lost.commands.filter(isWork).length < baselineTrace.commands.filter(isWork).length;
+  return lost.commands.filter(isOnOtherKey).length < baselineTrace.commands.filter(isOnOtherKey).length;
 }
 
 /** The holder's `throw` is no event if it is a handler, such as a worker's, whose caller is external. */

@@ -5,9 +5,9 @@ import { callStack, commonCall, entryOf, siteWithin } from '../../explore/call-s
 import { catchAround } from '../../explore/failures.js';
 import { isAfterScan, listChoices, stepIndexOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
-import type { TraceEvent } from '../../interpreter/run.js';
 import { handlesFailure } from '../../lock/releases.js';
 import { hasEffect, type KeyUse } from '../../lock/uses.js';
+import { listWorkEvents, workUnder } from '../../lock/work.js';
 import { isWrite, queriesOf } from '../../models/databases/queries.js';
 import { msOfTtl } from '../../models/redis/commands.js';
 import { causes, type Command, type KeyState } from '../../models/redis/server.js';
@@ -27,12 +27,9 @@ import {
 import type { KeyContext } from '../context.js';
 
 /** True if the entry that acquires also releases, and between the two at most repeats its acquire. */
-export function isReleasedWithoutWork(trace: Trace, { acquire }: KeyState, release: Command): boolean {
-  const isWork = ({ kind, site }: TraceEvent): boolean =>
-    kind === 'call' || (kind === 'command' && site !== acquire.site);
-  const between = trace.events.slice(acquire.eventIndex + 1, release.eventIndex);
-  return stepIndexOf(trace, acquire) === stepIndexOf(trace, release) && !between.some(isWork);
-}
+export const isReleasedWithoutWork = (trace: Trace, lock: KeyState, release: Command): boolean =>
+  stepIndexOf(trace, lock.acquire) === stepIndexOf(trace, release) &&
+  workUnder(lock, trace, release).every(({ kind, site }) => kind === 'command' && site === lock.acquire.site);
 
 /** True if another request than the holder searches for the keys that an owner may still hold. The holder's own search is work. */
 export const isSweep = (trace: Trace, keyState: KeyState, release: Command): boolean =>
@@ -45,7 +42,7 @@ const findRequest = (keyState: KeyState, command: Command): ReturnType<typeof co
 
 /** True for `if (await isDone()) { await release(); return; }` under the lock, before anything is written. */
 export function backsOut(trace: Trace, keyState: KeyState, release: Command): boolean {
-  const { run, commands, events } = trace;
+  const { run, commands } = trace;
   const { acquire } = keyState;
   const request = findRequest(keyState, release);
   if (!request) return false;
@@ -54,7 +51,7 @@ export function backsOut(trace: Trace, keyState: KeyState, release: Command): bo
   const writesRedis = commands.some((command) => isBetween(command.eventIndex) && causes(command, 'write'));
   if (writesDatabase || writesRedis) return false;
   const call = siteWithin(request, release);
-  const hasCalled = events.some(({ kind }, index) => kind === 'call' && isBetween(index));
+  const hasCalled = hasCall(workUnder(keyState, trace, release));
   // The reply of the acquire leaves `if (acquired)` no choice.
   const sides = listChoices([call], trace)
     .filter(({ test, branches }) => branches.length > 0 && functionAround(test) === functionAround(call))
@@ -70,15 +67,13 @@ export function startsCooldown(
   { baselineTrace, keyState, uses }: KeyContext,
 ): boolean {
   const { acquire, ttl } = keyState;
-  const { events, plan } = baselineTrace;
   const request = command.activation.background ? null : findRequest(keyState, command);
   const isLastUse = uses.findLast((use) => !hasEffect(use, 'refused'))?.command === command;
   if (!request?.fn || !isLastUse) return false;
-  const hasFailed = !!plan.failingCall || handlesFailure(command.callStack, acquire.callStack);
-  const hasWorked = hasCall(events.slice(acquire.eventIndex, command.eventIndex));
-  const goesOn = events
-    .slice(command.eventIndex + 1)
-    .some(({ kind, scope }) => (kind === 'call' || kind === 'command') && callStack(scope).includes(request));
+  const hasFailed = !!baselineTrace.plan.failingCall || handlesFailure(command.callStack, acquire.callStack);
+  const hasWorked = hasCall(workUnder(keyState, baselineTrace, command));
+  const rest = listWorkEvents(baselineTrace, keyState, command.eventIndex);
+  const goesOn = rest.some(({ scope }) => callStack(scope).includes(request));
   // With the acquire's own TTL, a command after the work is an ordinary renewal.
   const changesTtl = msOfTtl(effect.ttl) !== msOfTtl(ttl);
   return !goesOn && (hasFailed || (hasWorked && changesTtl));

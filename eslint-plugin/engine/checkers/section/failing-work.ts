@@ -7,11 +7,10 @@ import type { TraceEvent } from '../../interpreter/run.js';
 import { promiseUseOf } from '../../lock/promise-use.js';
 import { methodOf } from '../../models/databases/queries.js';
 import {
-  ancestorsInFunction,
   ancestorsOf,
   functionName,
-  isFinallyBlock,
   isFunction,
+  isInErrorHandler,
   lastName,
   type Node,
 } from '../../syntax.js';
@@ -88,10 +87,3 @@ function namesOfAcquire({ keyState }: Section): string[] {
   const functions = ancestorsOf(site).filter(isFunction);
   return [lastName(site), ...functions.flatMap((fn) => functionName(fn) ?? [])];
 }
-
-/** True inside a `catch` or `finally`. */
-export const isInErrorHandler = (site: Node): boolean =>
-  !isFunction(site) &&
-  [site, ...ancestorsInFunction(site)].some(
-    (node) => node.parent?.type === 'CatchClause' || isFinallyBlock(node),
-  );

@@ -6,7 +6,7 @@ import type { TracedWork } from 'lockproof-engine';
 import {
   ancestorsOf,
   contains,
-  isFinallyBlock,
+  isCleanUpBlock,
   isFunction,
   isPromiseMethod,
   propertyName,
@@ -366,12 +366,6 @@ const CHECKS: ReadonlySet<string | null> = new Set(['aborted', 'held', 'throwIfA
 
 const operandsOf = ({ callee, arguments: args }: CallExpression): string =>
   [rootOf(callee), ...args].map(textOf).join().replaceAll(/\s/g, '');
-
-/** A `catch` or `finally`, as a clause or as the handler of a promise. */
-function isCleanUpBlock(node: Node): boolean {
-  const method = isFunction(node) && node.parent.type === 'CallExpression' ? calleeName(node.parent) : null;
-  return node.type === 'CatchClause' || isFinallyBlock(node) || method === 'catch' || method === 'finally';
-}
 
 /** False for a field of a record that the function has loaded itself: saving the record is the write. */
 function isSharedState(assignment: Node): boolean {
