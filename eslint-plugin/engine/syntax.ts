@@ -56,6 +56,16 @@ export function ancestorsOf(node: Node): Node[] {
   return ancestors;
 }
 
+/** The statement that a `break` or `continue` leaves; undefined for any other node. */
+export function findJumpTarget(jump: Node): Node | undefined {
+  if (jump.type !== 'BreakStatement' && jump.type !== 'ContinueStatement') return undefined;
+  const isTarget = (node: Node): boolean =>
+    jump.label
+      ? node.parent?.type === 'LabeledStatement' && node.parent.label.name === jump.label.name
+      : isLoop(node) || (jump.type === 'BreakStatement' && node.type === 'SwitchStatement');
+  return ancestorsOf(jump).find(isTarget);
+}
+
 export const functionAround = (node: Node): FunctionNode | undefined => ancestorsOf(node).find(isFunction);
 
 export const outermostFunction = (node: Node): FunctionNode | undefined =>

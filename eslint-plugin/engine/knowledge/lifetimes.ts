@@ -20,10 +20,12 @@ export interface LifetimeAtDepth {
 
 const LONGEST_FIRST: readonly Lifetime[] = ['leadership', 'hold', 'section'];
 
+/** The lifetime that a verdict, a fix or a repair has to serve, if it is for all of these. */
+export const longestOf = (locks: readonly { readonly lifetime: Lifetime }[]): Lifetime =>
+  LONGEST_FIRST.find((wanted) => locks.some(({ lifetime }) => lifetime === wanted)) ?? 'section';
+
 /** The lifetime of a lock with several acquires. A helper does not know how it is used, so the outermost callers decide. */
 export function joinLifetimes(acquires: readonly LifetimeAtDepth[]): Lifetime {
   const outermost = Math.max(...acquires.map(({ depth }) => depth));
-  const isShown = (wanted: Lifetime): boolean =>
-    acquires.some(({ lifetime, depth }) => depth === outermost && lifetime === wanted);
-  return LONGEST_FIRST.find(isShown) ?? 'section';
+  return longestOf(acquires.filter(({ depth }) => depth === outermost));
 }

@@ -1,6 +1,7 @@
 /**
- * Checks the five obligations as invariants over whole traces. The monitor knows no kinds of fault, and it alone marks an obligation
- * as shown. A violation that no checker has named is a finding if it is certain, and a gap otherwise.
+ * Checks the five obligations as invariants over whole traces, and alone marks one as shown. It runs after the checkers, and uses their
+ * queries and their descriptions of defects. A violation that no checker has named is a finding if it is exact and the monitor can name
+ * its defect, and a gap otherwise. It also withdraws one finding: the dropped renewal of a leader that is shown to stop.
  */
 import { findOtherPaths } from '../checkers/every-path.js';
 import { findGuess } from '../checkers/guesses/index.js';
@@ -15,6 +16,7 @@ import { isSectionOfOtherFile } from '../explore/called-sections.js';
 import { creationKind } from '../explore/commands.js';
 import { withLockBudget } from '../explore/path.js';
 import { localSite } from '../explore/sites.js';
+import { groupBy } from '../groups.js';
 import { BASES, type Basis } from '../knowledge/basis.js';
 import { obligationRefutedBy } from '../knowledge/defects.js';
 import { isSameKey } from '../lock/key.js';
@@ -115,11 +117,9 @@ function record(outcome: Outcome, collector: FindingCollector): void {
 
 function groupByRequest(keys: readonly ClassifiedKey[], collector: FindingCollector): Request[] {
   const neighbours = keys.map((key) => openSection(collector.contextFor(key)));
-  const groups = new Map<string, [Section, ...Section[]]>();
-  for (const path of neighbours) {
-    const id = [isAcquiredElsewhere(path.keyState), idOfCaller(path.keyState)].join();
-    groups.set(id, [...(groups.get(id) ?? []), path] as [Section, ...Section[]]);
-  }
+  const groups = groupBy(neighbours, ({ keyState }) =>
+    [isAcquiredElsewhere(keyState), idOfCaller(keyState)].join(),
+  );
   const overlapped = new Set([...collector.overlaps.keys()].map(({ acquire }) => localSite(acquire)));
   const seen = new Set<string>();
   const isNew = ({ owner, release, keyState: { acquire } }: Section): boolean => {

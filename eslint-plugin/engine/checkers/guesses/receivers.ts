@@ -4,7 +4,7 @@ import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom, type Guess, type Value } from '../../interpreter/values.js';
 import { promiseUseOf } from '../../lock/promise-use.js';
-import { listInformed } from './runs.js';
+import { listExclusive, listInformed } from './runs.js';
 
 /**
  * The call that tells an object of the reply, before both runs test that object.
@@ -27,22 +27,13 @@ export function findRememberedReply(
       )
     );
   };
-  return [...listInformed(trace, other), ...listSignals(trace, other), ...listSignals(other, trace)].find(
-    isTestedLater,
-  );
+  const signals = [...listExclusive(trace, other), ...listExclusive(other, trace)].filter(isSignal);
+  return [...listInformed(trace, other), ...signals].find(isTestedLater);
 }
 
 const receiverOf = ({ kind, activation, eventIndex }: Guess): Value | undefined =>
   kind === 'call' ? (activation.run.events[eventIndex]?.self ?? undefined) : undefined;
 
-/**
- * The calls that only this run makes, as in `if (isHeld) machine.send('held')`. An awaited call is work, and one on an argument, such
- * as `context.reply('busy')`, is a response.
- */
-const listSignals = ({ run }: Trace, other: Trace): Guess[] =>
-  run.guesses.filter(
-    (call) =>
-      other.run.guesses.every(({ site }) => site !== call.site) &&
-      promiseUseOf(call.site) !== 'awaited' &&
-      !isArgument(receiverOf(call)),
-  );
+/** An awaited call is work, and one on an argument, such as `context.reply('busy')`, is a response. */
+const isSignal = (call: Guess): boolean =>
+  promiseUseOf(call.site) !== 'awaited' && !isArgument(receiverOf(call));

@@ -12,7 +12,7 @@ import { lastName } from '../../syntax.js';
 import { carriesLock } from '../exits/handover.js';
 import { findReleaseInStep } from '../section/section.js';
 import { findRememberedReply } from './receivers.js';
-import { listBranchesOn, listInformed, type Runs } from './runs.js';
+import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.js';
 
 /** Unread code may release a lock that it is given. It may also be what has made the run take the holder for a refused request. */
 export const findUnreadReleaser = (runs: Runs): Guess | undefined =>
@@ -22,15 +22,14 @@ export const findUnreadReleaser = (runs: Runs): Guess | undefined =>
 function findRecipient({ usual, faulted, lock: { keyState } }: Runs): Guess | undefined {
   const held =
     faulted.server.acquired.find(({ acquire }) => hasSameCalls(acquire, keyState.acquire)) ?? keyState;
-  const ofReleasingPath = usual === faulted ? [] : usual.run.guesses;
+  const guesses = usual === faulted ? faulted.run.guesses : listExclusive(faulted, usual);
   // A lock without a token is released by its key alone, so unread code that gets the key may release it.
   const isKey = (value: Value): boolean =>
     !hasFresh(held.value) && !isArgument(value) && value.id === held.key.id;
-  return faulted.run.guesses.find(
-    ({ kind, site, inputs, eventIndex }) =>
+  return guesses.find(
+    ({ kind, inputs, eventIndex }) =>
       kind === 'call' &&
       eventIndex > held.acquire.eventIndex &&
-      ofReleasingPath.every((other) => other.site !== site) &&
       inputs.some((input) => isKey(input) || (input.kind !== 'promise' && carriesLock(input, held, faulted))),
   );
 }

@@ -9,16 +9,13 @@ import { triesToRelease } from '../../lock/uses.js';
 import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
 import { findRememberedReply } from './receivers.js';
-import { listBranchesOn, listInformed, type Runs } from './runs.js';
+import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.js';
 
 export function findUnreadGuard(runs: Runs): Guess | undefined {
   const { usual, faulted, offence, refusal, lock } = runs;
   const followsReply = ({ eventIndex }: Guess): boolean => eventIndex > refusal;
   const informed = listInformed(faulted, usual).filter(followsReply);
-  // A call that only the faulted run makes knows of the reply too, as in `if (!isHeld) conflict()` and `isHeld ? ok() : err()`.
-  const exclusive = faulted.run.guesses
-    .filter(followsReply)
-    .filter((guess) => guess.kind !== 'relay' && usual.run.guesses.every(({ site }) => site !== guess.site));
+  const exclusive = listExclusive(faulted, usual).filter((one) => one.kind !== 'relay' && followsReply(one));
   const decides = (guess: Guess): boolean =>
     listBranchesOn(guess, faulted).some(
       ({ site, eventIndex }) =>

@@ -60,6 +60,10 @@ export function listInformed({ run }: Trace, other: Trace): Guess[] {
   });
 }
 
+/** The guesses that only one run makes. Their code knows of the reply too, as in `if (!isHeld) conflict()`. */
+export const listExclusive = ({ run }: Trace, other: Trace): Guess[] =>
+  run.guesses.filter((guess) => other.run.guesses.every(({ site }) => site !== guess.site));
+
 const MAX_DEPTH = 4;
 
 /** Leaves out the ids of symbolic values, which change with each round of a loop. */

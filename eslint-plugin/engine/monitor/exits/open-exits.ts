@@ -4,12 +4,11 @@ import { callsBelow, siteWithin } from '../../explore/call-stack.js';
 import { once } from '../../memoize.js';
 import {
   alwaysExits,
-  ancestorsOf,
   childrenOf,
   contains,
+  findJumpTarget,
   isFunction,
   isJump,
-  isLoop,
   listFinalizedTries,
   type FunctionNode,
   type Node,
@@ -42,7 +41,7 @@ export const listOpenExits = ({ fn, start, release }: Stretch): Node[] =>
   jumpsIn(fn).filter(
     (jump) =>
       jump.range[0] >= start &&
-      contains(targetOf(jump) ?? fn, release) &&
+      contains(findJumpTarget(jump) ?? fn, release) &&
       !contains(jump, release) &&
       !followsRelease(jump, release) &&
       !listFinalizedTries(release).some((statement) => isProtectedBy(statement, jump)),
@@ -53,17 +52,6 @@ const jumpsIn = once((fn: FunctionNode): readonly Node[] => {
     isJump(node) ? [node] : isFunction(node) ? [] : childrenOf(node).flatMap(collect);
   return collect(fn.body);
 });
-
-/** The statement that a `break` or `continue` leaves. */
-function targetOf(jump: Node): Node | undefined {
-  if (jump.type !== 'BreakStatement' && jump.type !== 'ContinueStatement') return undefined;
-  const { label, type } = jump;
-  return ancestorsOf(jump).find((node) =>
-    label
-      ? node.type === 'LabeledStatement' && node.label.name === label.name
-      : isLoop(node) || (type === 'BreakStatement' && node.type === 'SwitchStatement'),
-  );
-}
 
 /** True if the jump lies in a statement that comes after the one with the release, and the release's path goes on to it. */
 function followsRelease(jump: Node, release: Node): boolean {

@@ -1,6 +1,6 @@
 /** A helper's own file runs it on one object for all requests. Its callers show whether requests really share one. */
 import type { BasisName } from 'lockproof-engine';
-import type { Lifetime } from 'lockproof-engine/lifetimes';
+import { longestOf, type Lifetime } from 'lockproof-engine/lifetimes';
 import type { FileLock } from '../../locks/index.js';
 import { isResult } from '../../semantic/syntax/functions.js';
 import { functionsAround } from '../../semantic/syntax/ast.js';
@@ -55,32 +55,45 @@ export function isTokenJudgedAtCallers(file: OpenFile, lock: FileLock): boolean 
   return listCallerFiles(file, lock).length > 0 && ![...locksOfCallers(file, lock)].some(passesArgumentOn);
 }
 
-/** The locks that other files take through a helper. Each file is analysed only when its turn comes. */
-function* locksOfCallers(file: OpenFile, lock: FileLock, helper?: FunctionNode): Generator<FileLock> {
-  if (lock.acquire)
-    for (const path of listCallerFiles(file, lock, helper))
-      yield* locksThrough(lock.acquire.call, file, path) ?? [];
+/**
+ * The locks that other files take through a helper. Each file is analysed only when its turn comes.
+ * @param isDeep also asks the callers of those files, which may be only further helpers
+ */
+export function* locksOfCallers(
+  file: OpenFile,
+  lock: FileLock,
+  { helper, isDeep }: { helper?: FunctionNode; isDeep?: boolean } = {},
+): Generator<FileLock> {
+  if (!lock.acquire) return;
+  const paths = new Set(listCallerFiles(file, lock, helper));
+  for (const path of paths)
+    for (const caller of locksThrough(lock.acquire.call, file, path) ?? []) {
+      yield caller;
+      if (isDeep) for (const outer of listCallerFiles(file, caller)) paths.add(outer);
+    }
+}
+
+/** The callers' locks if they all pass a test, and otherwise none. */
+function listIfUnanimous(callers: Iterable<FileLock>, test: (lock: FileLock) => boolean): FileLock[] {
+  const passed: FileLock[] = [];
+  for (const caller of callers) {
+    if (!test(caller)) return [];
+    passed.push(caller);
+  }
+  return passed;
 }
 
 const outlivesRequest = ({ lifetime, isKept }: FileLock): boolean => lifetime !== 'section' || isKept;
 
 /** True if each file that calls the helper keeps the key beyond its request, as a hold or a leadership does. */
-export function isKeptByCallers(file: OpenFile, lock: FileLock): boolean {
-  let isKept = false;
-  for (const each of locksOfCallers(file, lock)) {
-    isKept = outlivesRequest(each);
-    if (!isKept) break;
-  }
-  return isKept;
-}
+export const isKeptByCallers = (file: OpenFile, lock: FileLock): boolean =>
+  listIfUnanimous(locksOfCallers(file, lock), outlivesRequest).length > 0;
 
 /** A helper's own file can only guess how its lock is used. Its callers overrule that guess if they all disagree with it. */
 export function lifetimeOf(file: OpenFile, lock: FileLock): Lifetime {
-  let { lifetime } = lock;
-  if (lifetime === 'hold' && isReleasedByCallers(file, lock)) return 'section';
-  if (lifetime === 'section')
-    for ({ lifetime } of locksOfCallers(file, lock)) if (lifetime === 'section') break;
-  return lifetime;
+  if (lock.lifetime === 'section')
+    return longestOf(listIfUnanimous(locksOfCallers(file, lock), ({ lifetime }) => lifetime !== 'section'));
+  return lock.lifetime === 'hold' && isReleasedByCallers(file, lock) ? 'section' : lock.lifetime;
 }
 
 /** True if the helper's own file has no request of its own, and each caller in another file releases the key in the same request. */
@@ -91,11 +104,12 @@ function isReleasedByCallers(file: OpenFile, lock: FileLock): boolean {
   });
   // A function that does more than pass the reply on, such as a loop of retries, is a helper if another file takes its lock through it.
   const isInHelper = (call: Node): boolean =>
-    isResult(call) || functionsAround(call).some((fn) => !locksOfCallers(file, lock, fn).next().done);
+    isResult(call) ||
+    functionsAround(call).some((fn) => !locksOfCallers(file, lock, { helper: fn }).next().done);
   if (!lock.acquire || !calls.every(isInHelper)) return false;
   // The callers of a factory's product name only its method.
   const helpers = [...new Set([lock.acquire.call, ...calls].flatMap(functionsAround))];
-  const locks = helpers.flatMap((helper) => [...locksOfCallers(file, lock, helper)]);
+  const locks = helpers.flatMap((helper) => [...locksOfCallers(file, lock, { helper })]);
   return locks.length > 0 && !locks.some(outlivesRequest);
 }
 

@@ -7,7 +7,7 @@ import type { FileLock, TracedCommand } from '../../locks/index.js';
 import { mayDropReply } from '../../semantic/flow/replies.js';
 import { findFile } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
-import { listCallerFiles, locksThrough } from '../helpers/token-callers.js';
+import { locksOfCallers } from '../helpers/token-callers.js';
 import type { OpenFile } from '../interfaces.js';
 import { findCommand, idOfNode } from './caller-runs.js';
 
@@ -29,18 +29,10 @@ const isGuardedRelease = ({ command, effect }: TracedCommand): boolean =>
 
 /** True if the run of a section, in this file or a caller's, loses the reply of its release at this call. */
 export function isUncheckedInSection(file: OpenFile, lock: FileLock, call: Node): boolean {
-  const { acquire } = lock;
-  if (!acquire) return false;
   const dropsReply = ({ sightings }: FileLock): boolean =>
     sightings.some((sighting) => dropsOwnReplyAt(sighting, call));
-  if (dropsReply(lock)) return true;
-  const paths = new Set(listCallerFiles(file, lock));
-  for (const path of paths)
-    for (const caller of locksThrough(acquire.call, file, path) ?? []) {
-      if (dropsReply(caller)) return true;
-      // The caller may be only another helper.
-      for (const outer of listCallerFiles(file, caller)) paths.add(outer);
-    }
+  if (lock.acquire && dropsReply(lock)) return true;
+  for (const caller of locksOfCallers(file, lock, { isDeep: true })) if (dropsReply(caller)) return true;
   return false;
 }
 

@@ -1,5 +1,5 @@
 /** Forward data flow over the syntax of one function: visits its expressions in execution order, and joins the states of its paths. */
-import { ancestorsOf, childrenOf, isFunction, isLoop } from 'lockproof-engine/syntax';
+import { childrenOf, findJumpTarget, isFunction } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../../support/types.js';
 
 interface FlowAnalysis<State> {
@@ -82,10 +82,8 @@ class Flow<State> {
         return this.attempt(node, state);
       case 'BreakStatement':
       case 'ContinueStatement': {
-        const [jumps, target] = [
-          node.type === 'BreakStatement' ? this.breaks : this.continues,
-          findJumpTarget(node),
-        ];
+        const jumps = node.type === 'BreakStatement' ? this.breaks : this.continues;
+        const target = findJumpTarget(node) ?? node;
         jumps.set(target, this.join(jumps.get(target), state));
         return null;
       }
@@ -134,12 +132,4 @@ class Flow<State> {
   private join(a: State | null = null, b: State | null = null): State | null {
     return a === null || b === null ? (a ?? b) : this.analysis.join(a, b);
   }
-}
-
-function findJumpTarget(jump: TSESTree.BreakStatement | TSESTree.ContinueStatement): Node {
-  const isTarget = (node: Node): boolean =>
-    jump.label
-      ? node.parent?.type === 'LabeledStatement' && node.parent.label.name === jump.label.name
-      : isLoop(node) || (jump.type === 'BreakStatement' && node.type === 'SwitchStatement');
-  return ancestorsOf(jump).find(isTarget) ?? jump;
 }
