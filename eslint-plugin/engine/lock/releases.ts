@@ -2,10 +2,18 @@
 import { listSites } from '../explore/call-stack.js';
 import { isSettled, listChoices, type Choice } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
+import { identifiersIn } from '../interpreter/facts.js';
 import type { Branch, TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, type Value } from '../interpreter/values.js';
 import type { Command } from '../models/redis/server.js';
-import { ancestorsOf, contains, functionAround, protectedBlockOf, type Node } from '../syntax.js';
+import {
+  ancestorsOf,
+  contains,
+  functionAround,
+  parameterNames,
+  protectedBlockOf,
+  type Node,
+} from '../syntax.js';
 import type { Course } from './course.js';
 import { isMadeOfInputs } from './stored-value.js';
 
@@ -17,7 +25,7 @@ const ROLES = {
   onOutcome: 'rollback',
   /** `if (isSealed) { await save(); await release(); } else await reject()` may as well be a section with a leak. */
   onOneBranch: 'unknown',
-  afterWork: 'end',
+  endsSection: 'end',
 } as const;
 
 export interface ReleaseRole {
@@ -37,8 +45,8 @@ export const listRoles = (courses: readonly Course[], kept: Course | undefined):
 function explainRelease(release: Command, course: Course, kept: Course | undefined): ReleaseRole['reason'] {
   const { path, work, rest } = course;
   const { acquire } = path.keyState;
+  if (!kept) return 'endsSection';
   if (course.hasFailed || handlesFailure(release.callStack, acquire.callStack)) return 'afterFailure';
-  if (!kept) return 'afterWork';
   // What the request does either way, as after an early `return` from the function that locks, is not the work that it keeps the key for.
   const undone =
     countSites(kept.work.filter((each) => hasSite(work, each) || !hasSite(rest, each))) - countSites(work);
@@ -46,7 +54,7 @@ function explainRelease(release: Command, course: Course, kept: Course | undefin
   const tests = listChoices(release.callStack, path.baselineTrace)
     .flatMap(({ branches }) => branches)
     .filter(({ eventIndex }) => eventIndex > acquire.eventIndex);
-  if (undone < 0 || (undone === 0 && tests.length === 0)) return 'afterWork';
+  if (undone < 0 || (undone === 0 && tests.length === 0)) return 'endsSection';
   if (tests.some((test) => testsResultOf(work, test))) return 'onOutcome';
   return undone > 0 && work.filter(isSettled).every((each) => hasSite(kept.work, each))
     ? 'beforeWork'
@@ -66,9 +74,11 @@ export const findKeepingCourse = (courses: readonly Course[]): Course | undefine
     .toSorted((a, b) => countSites(b.work) - countSites(a.work))
     .find((kept) => listRoles(courses, kept).every(({ value }) => value !== 'end'));
 
-/** For a request that keeps its key. A release that no path has reached waits for a failure, as in `.catch(undo)`. */
-export const isRollback = (call: Node, roles: readonly ReleaseRole[]): boolean =>
-  roles.every(({ release, value }) => value === 'rollback' || !release.callStack.includes(call));
+/** True if a call only rolls back. In a request that keeps its key, one that no path has reached waits for a failure. */
+export function isRollback(call: Node, roles: readonly ReleaseRole[], isKept: boolean): boolean {
+  const own = roles.filter(({ release }) => release.callStack.includes(call));
+  return (isKept || own.length > 0) && own.every(({ value }) => value === 'rollback');
+}
 
 /** True if one of the calls that lead to a release is in an error handler, and the acquire is outside that handler. */
 export const handlesFailure = (calls: readonly Node[], acquires: readonly Node[]): boolean =>
@@ -76,8 +86,13 @@ export const handlesFailure = (calls: readonly Node[], acquires: readonly Node[]
     .flatMap(ancestorsOf)
     .some((node) => protectedBlockOf(node) && !acquires.some((call) => contains(node, call)));
 
-export const testsResultOf = (work: readonly TraceEvent[], { condition }: Branch): boolean =>
-  work.some(({ result }) => result && derivesFrom(condition, result));
+/** True if a branch tests what the work returns, or what it passes to its callback. */
+export function testsResultOf(work: readonly TraceEvent[], { condition, site }: Branch): boolean {
+  const callback = site && functionAround(site);
+  const tested = site ? identifiersIn(site.type === 'IfStatement' ? site.test : site) : null;
+  const caller = callback && parameterNames(callback).some((name) => tested?.has(name)) && callback.parent;
+  return work.some((each) => each.site === caller || (each.result && derivesFrom(condition, each.result)));
+}
 
 /** The choices of a release that may depend on how the work has gone, if only through a flag. */
 export function listChoicesAfter(work: TraceEvent, release: Command, trace: Trace): Choice[] {

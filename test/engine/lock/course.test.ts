@@ -17,7 +17,7 @@ const reasonsOf = (body: string): string[] => [
 ];
 
 test.each([
-  ['afterWork', `await book(seat); ${RELEASE};`],
+  ['endsSection', `await book(seat); ${RELEASE};`],
   ['afterFailure', `await book(seat).catch(async () => { ${RELEASE}; });`],
   ['beforeWork', `if (!isPaid) return ${RELEASE}; await book(seat);`],
   ['onOutcome', `if (!(await book(seat))) ${RELEASE};`],

@@ -123,6 +123,7 @@ export async function reserve(seat, db, options) {
     '(await db.book(seat)) || (await unlock(key));',
     "const [result] = await Promise.allSettled([db.book(seat)]); if (result.status === 'rejected') await unlock(key);",
     'if (options.isClosed) { await unlock(key); return; } await db.book(seat);',
+    'try { await db(seat); } catch (error) { await unlock(key); }',
     'db.book(seat, (error) => { if (error) unlock(key); });',
   ])('gets no token from a safe fix if it rolls back: %s', async (work) => {
     expect(await fix(work)).not.toContain('randomUUID');

@@ -56,12 +56,12 @@ export const verifyArrivals = (
 function findExportedRollback({ acquires, site }: Route, file: OpenFile): FunctionNode | undefined {
   // The finding may be in a helper, so the file of the request is asked.
   const locks = acquires.flatMap((call) => locksThrough(call, file, fileOf(call).path, 'locks') ?? []);
-  const kept = locks.filter(({ isKept }) => isKept);
+  const rollsBack = locks.some(({ roles, isKept }) => isRollback(site.call, roles, isKept));
   const buildsKey = (inner: Site): boolean =>
     areReadAlike(keyReadingOf(keyAt(inner)), keyReadingOf(keyAt(site)));
   return chainOf(site)
     .slice(1)
-    .filter((inner) => kept.some(({ roles }) => isRollback(site.call, roles) || buildsKey(inner)))
+    .filter((inner) => rollsBack || (locks.some(({ isKept }) => isKept) && buildsKey(inner)))
     .flatMap(({ helper }) => helper?.fn ?? [])
     .find(isExported);
 }
