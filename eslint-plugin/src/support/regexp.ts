@@ -1,4 +1,4 @@
 /** Matches patterns that come from users' text. */
-export { matchEitherWay, matchesGlob } from 'lockproof-engine/glob';
+export { matchesGlob } from 'lockproof-engine/glob';
 
 export const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\$&');

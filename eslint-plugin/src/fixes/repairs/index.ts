@@ -1,5 +1,5 @@
 /** What to write for findings without an automatic fix. Its steps are checked as changes of the user's files, but cost no run. */
-import { joinLifetimes } from 'lockproof-engine/lifetimes';
+import { longestOf } from 'lockproof-engine/lifetimes';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { idOfLocation } from '../../project/verdict/fragments.js';
 import type { Model } from '../../project/interfaces.js';
@@ -98,7 +98,7 @@ export function writeRepair(
     locks,
     uses: locks.flatMap(({ uses }) => uses),
     messageIds: findings.map(({ messageId }) => messageId),
-    lifetime: joinLifetimes(locks.map(({ lifetime }) => ({ lifetime, depth: 0 }))),
+    lifetime: longestOf(locks),
     isReleasedLater() {
       const { acquire, release } = findings[0].written ?? {};
       return attempt(() => isReleasedLater(writer.callAt(acquire), writer.callAt(release))) === true;

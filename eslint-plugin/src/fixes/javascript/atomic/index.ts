@@ -7,11 +7,11 @@
  * What the code concluded from a value holds while the key still has that value. The new code does nothing that the old could not, so
  * no reader, writer or caller is an obstacle. A token that two requests share stays a finding of its own.
  */
-import type { Finding } from 'lockproof-engine';
+import { shareKey, type Finding } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
-import { liftKey, namesSameKey } from '../../../project/description/uses/generic-wrappers.js';
+import { liftKey, haveOneKeyValue } from '../../../project/description/uses/generic-wrappers.js';
 import {
   findOwnUses,
   findTracedUses,
@@ -81,11 +81,11 @@ function listCallsToCommand(
   const { commands = [] } =
     [faultTrace, baselineTrace].find((trace) => trace?.commands.includes(related)) ?? {};
   const sent = commands.find(
-    ({ number, callStack, name, effects }) =>
-      number > related.number &&
-      callStack.includes(reported) &&
-      commandSpec(name)?.kind !== 'read' &&
-      effects.some(({ key }) => related.effects.some((read) => read.key.id === key.id)),
+    (command) =>
+      command.number > related.number &&
+      command.callStack.includes(reported) &&
+      commandSpec(command.name)?.kind !== 'read' &&
+      shareKey(command, related),
   );
   return sent?.callStack ?? [];
 }
@@ -140,7 +140,7 @@ const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaS
       read.range[1] <= use.range[0] &&
       contains(statementOf(read.call)?.parent ?? read.call, use.call) &&
       textOf(read.key) === textOf(use.key) &&
-      (use.wrappers.length === 0 || namesSameKey(read, use)),
+      (use.wrappers.length === 0 || haveOneKeyValue(read, use)),
   );
 
 function writeCheckFix(

@@ -1,4 +1,5 @@
 /** Fixes for the options and arguments of one command. */
+import { areReadAlike } from 'lockproof-engine';
 import { dialectOf, libraryOfSpelling, type ClientLibrary } from 'lockproof-engine/clients';
 import type { Mismatch } from '../../../locks/dialects.js';
 import type { LockCall } from '../../../locks/index.js';
@@ -8,7 +9,7 @@ import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
-import { evaluateString, keyPatternOf } from '../../../semantic/strings/evaluate.js';
+import { evaluateKey } from '../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
@@ -101,11 +102,11 @@ export function addNx({ command, call }: LockCall): Draft | null {
 
 /** True if the file also sets the key with NX. The plain SET then takes the lock from its holder on purpose. */
 function isTakeover(set: RedisCommand): boolean {
-  const patternOf = ({ keys }: RedisCommand): string =>
-    keys.map((key) => keyPatternOf(evaluateString(key))).join();
-  const pattern = patternOf(set);
+  const [own] = set.keys.map((key) => evaluateKey(key));
   return fileOf(set.call)
     .facts()
-    .commands.filter((other) => other.options.nx && patternOf(other) === pattern)
-    .some(({ call }) => pattern !== '*' || functionOf(call) === functionOf(set.call));
+    .commands.filter(
+      ({ options, keys: [key] }) => options.nx && own && key && areReadAlike(own, evaluateKey(key)),
+    )
+    .some(({ call }) => own?.pattern !== '*' || functionOf(call) === functionOf(set.call));
 }

@@ -13,7 +13,7 @@
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { chainOf, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
-import { hasSameKey } from '../../../project/description/sites/same-key.js';
+import { getsAcquiredKey } from '../../../project/description/sites/same-key.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
 import { isPure } from '../../../semantic/effects/purity.js';
@@ -125,7 +125,7 @@ function matchEarlyRelease(site: Site, listCleanups: (statement: Node) => Node[]
   const [again, another] = new Set(
     site.partners
       .flatMap(({ partners }) => partners)
-      .filter((other) => hasSameKey(site, other) && textOf(other.call) === textOf(site.call))
+      .filter((other) => getsAcquiredKey(site, other) && textOf(other.call) === textOf(site.call))
       .filter((other) => other.partners.every((acquire) => site.partners.includes(acquire)))
       .flatMap((other) => statementOfRelease(other) ?? [])
       .filter((other) => !!node && listCleanups(node).some((cleanup) => contains(cleanup, other))),

@@ -1,4 +1,5 @@
 /** After a safe fix, the race is gone or a finding remains. A blind command that no checker has seen would leave neither. */
+import { isSameKey } from 'lockproof-engine';
 import type { FileLock, Locks, TracedCommand } from '../../../locks/index.js';
 import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
 import { patternOfKey } from '../../../project/records/uses.js';
@@ -43,7 +44,9 @@ function isJudged({ call, path }: JavaScriptUse, file: OpenFile, lock: FileLock)
     ({ role, callStack }) => role === 'forceRelease' && callStack.some((one) => overlaps(one, spanOf(call))),
   );
   const isOnOtherKey = (traced: TracedCommand): boolean =>
-    traced.command.callStack.includes(call) && ![null, keyPattern].includes(patternOfKey(traced));
+    traced.command.callStack.includes(call) &&
+    patternOfKey(traced) !== null &&
+    !isSameKey(traced.effect.key, { pattern: keyPattern ?? '*' });
   return (
     isForced ||
     [file, path === file.path ? null : file.open(path)].some(

@@ -16,7 +16,7 @@ import { readsOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import type { JavaScriptUse } from '../uses/index.js';
 import { listCalls, type Search } from './callers.js';
-import { expectsStoredValue, hasSameKey, isKeyOfBatch } from './same-key.js';
+import { expectsStoredValue, getsAcquiredKey, isKeyOfBatch } from './same-key.js';
 import { isSharedState } from './shared-state.js';
 import { chainOf, isAcquire, isPaired, needsToken, withCallers, type Site } from './index.js';
 
@@ -115,7 +115,7 @@ function climb(site: Site, all: readonly Site[], search: Search): readonly Site[
   // An unpaired delete beside an acquire of its key takes the lock over; no caller has a token for it.
   if (
     !isAcquire(site) &&
-    all.some((other) => isAcquire(other) && activationOf(other.call) === fn && hasSameKey(other, site))
+    all.some((other) => isAcquire(other) && activationOf(other.call) === fn && getsAcquiredKey(other, site))
   )
     return [];
   const { calls, escape } = listCalls(fn, search);
@@ -152,7 +152,7 @@ function pair(site: Site, acquires: readonly Site[], search: Search): void {
 }
 
 const isOneOfBatch = (acquire: Site, other: Site): boolean =>
-  !hasSameKey(acquire, other) && isKeyOfBatch(acquire, other);
+  !getsAcquiredKey(acquire, other) && isKeyOfBatch(acquire, other);
 
 function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolean {
   if (fileOf(acquire.call) !== fileOf(other.call)) return false;
@@ -173,7 +173,7 @@ function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolea
     chainOf(acquire).every(
       (site) => !site.helper || site === acquire || activationOf(site.call) === site.helper.fn,
     ) &&
-    (hasSameKey(acquire, other) || isKeyOfBatch(acquire, other));
+    (getsAcquiredKey(acquire, other) || isKeyOfBatch(acquire, other));
   return isSpeltAlike || record.findMeeting(acquire, other) !== null;
 }
 

@@ -25,7 +25,7 @@ export const keyAt = once((site: Site): Part[] => evaluateAt(site, ...wholeKeyOf
 const identify = (node: Node): string => identityOf(evaluateString(node));
 
 /** True if a site gets the very key of an acquire: as the same value, through its handle, or from the same arguments. */
-export function hasSameKey(acquire: Site, other: Site): boolean {
+export function getsAcquiredKey(acquire: Site, other: Site): boolean {
   const [first, second] = [keyAt(acquire), keyAt(other)];
   const isOne = isOneValue(keyReadingOf(first), keyReadingOf(second));
   if (!acquire.inner || !other.inner) return isOne;

@@ -96,7 +96,7 @@ export function wholeKeyOf({ command, key, wrappers }: JavaScriptUse): [Node, Ca
   return sent && wrappers.length > 0 && listKeyParameters(sent).length > 0 ? [sent, wrappers] : [key, []];
 }
 
-export const namesSameKey = (one: JavaScriptUse, other: JavaScriptUse): boolean =>
+export const haveOneKeyValue = (one: JavaScriptUse, other: JavaScriptUse): boolean =>
   isOneValue(evaluateKey(...wholeKeyOf(one)), evaluateKey(...wholeKeyOf(other)));
 
 /** The parameter that a wrapper stores, if it leaves a string as it is. */

@@ -24,7 +24,7 @@ import { isWrapper, listKeys } from '../../key-search/keys.js';
 import type { OpenFile } from '../../interfaces.js';
 import type { LockUse, Use, UseFact } from '../../records/index.js';
 import { lifetimeOf } from '../../helpers/token-callers.js';
-import { namesSameKey, wholeKeyOf } from './generic-wrappers.js';
+import { haveOneKeyValue, wholeKeyOf } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import { attachOptionalCheck } from './optional-check.js';
 import { describeReader } from './readers.js';
@@ -264,7 +264,7 @@ function attachGuards(uses: readonly JavaScriptUse[], { lifetime }: FileLock): J
     if (given.role !== 'release' && given.role !== 'renew') return given;
     const use = lifetime === 'leadership' ? { ...given, isOfLeader: true } : given;
     if (use.isAtomic) return use;
-    const sameKey = reads.filter((read) => namesSameKey(read, use));
+    const sameKey = reads.filter((read) => haveOneKeyValue(read, use));
     const guard =
       sameKey.map((read) => findGuard(read, use.call, lifetime !== 'section')).findLast(Boolean) ?? null;
     return guard

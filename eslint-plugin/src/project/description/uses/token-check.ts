@@ -1,11 +1,13 @@
 /** Recognises a release helper that compares a token if it is given one, and otherwise only deletes the key. */
+import { isOneValue } from 'lockproof-engine';
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
+import { evaluateKey } from '../../../semantic/strings/evaluate.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { asParameter, isInvocation } from '../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { findAbsentInput, findTokenBranch } from '../../../semantic/redis/optional-token.js';
 import { isEquality, testsPresence, widenTest } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { nodesIn } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/syntax/statements.js';
 import { readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
@@ -65,7 +67,7 @@ function isWholeFallback(use: JavaScriptUse, atomic: JavaScriptUse, { fallback }
     use.role === 'release' &&
     use.command.op === 'del' &&
     use.command.keys.length === 1 &&
-    textOf(use.key) === textOf(atomic.key) &&
+    isOneValue(evaluateKey(use.key), evaluateKey(atomic.key)) &&
     calls.includes(use.call) &&
     calls.every((call) => contains(use.call, call) || isLogCall(call))
   );

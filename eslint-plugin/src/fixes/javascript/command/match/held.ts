@@ -1,7 +1,7 @@
 /** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
 import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
@@ -37,7 +37,7 @@ export function matchHeldFlag(acquire: CallExpression, release: Node): HeldFlag 
 
 export function matchHeldFlagAt(site: Site): HeldFlag | null {
   const [acquire, another] = site.partners;
-  return acquire && !another && (site.inner || !acquire.inner) && hasSameKey(acquire, site)
+  return acquire && !another && (site.inner || !acquire.inner) && getsAcquiredKey(acquire, site)
     ? matchHeldFlag(acquire.call, site.call)
     : null;
 }

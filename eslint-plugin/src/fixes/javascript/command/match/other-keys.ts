@@ -1,7 +1,7 @@
 /** Matches a DEL of the lock together with other keys. */
 import { areReadAlike, isOneValue } from 'lockproof-engine';
 import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { isPure } from '../../../../semantic/effects/purity.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
@@ -37,7 +37,8 @@ export function matchOtherKeys(
   const list = first?.type === 'ArrayExpression' && !second ? first.elements : call.arguments;
   const keys = command.keys.filter((one) => one !== key);
   const isHeldKey = site
-    ? isPaired(site) && pairedSitesOf(site).every((own) => own.partners.some((one) => hasSameKey(one, own)))
+    ? isPaired(site) &&
+      pairedSitesOf(site).every((own) => own.partners.some((one) => getsAcquiredKey(one, own)))
     : !!read?.arguments[0] && isOneValue(evaluateKey(read.arguments[0]), evaluateKey(key));
   // A second key of this lock needs a release of its own, and the call counts as one use.
   const isOnlyLock = isHeldKey && keys.every((one) => !areReadAlike(evaluateKey(one), evaluateKey(key)));

@@ -1,7 +1,7 @@
 /** Finds a release that one request sends twice. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
 import {
   calledOn,
   calleeName,
@@ -32,7 +32,7 @@ export function findRepeatedRelease(site: Site): Caveat[] {
 const listReleasesOf = (site: Site): Site[] =>
   site.partners
     .flatMap(({ partners }) => partners)
-    .filter((other) => other.use.role === 'release' && hasSameKey(site, other));
+    .filter((other) => other.use.role === 'release' && getsAcquiredKey(site, other));
 
 /** True for a release at the end of every response, if another callback of the request, such as a patched `res.json`, releases too. */
 function repeatsCallback(site: Site): boolean {

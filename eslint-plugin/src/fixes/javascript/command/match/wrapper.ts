@@ -1,7 +1,7 @@
 /** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
 import { keyParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { isOptionalChain } from '../../../../semantic/syntax/ast.js';
@@ -126,5 +126,5 @@ const passesOneKey = ({ key }: JavaScriptUse, site: Site | undefined): boolean =
   (!isTypeScript(key) &&
     suitsRuntime(key) &&
     (site ? pairedSitesOf(site) : []).every((one) =>
-      one.partners.some((acquire) => hasSameKey(acquire, one)),
+      one.partners.some((acquire) => getsAcquiredKey(acquire, one)),
     ));

@@ -3,7 +3,7 @@ import { areReadAlike, localSite, readKey, storesArgumentOf } from 'lockproof-en
 import { chainOf, isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
 import {
-  hasSameKey,
+  getsAcquiredKey,
   isKeyOfBatch,
   isLoopItem,
   keyAt,
@@ -75,7 +75,7 @@ export function checkSingleMove(
 function listUnsureKeys({ sites }: SelectedRequest): Caveat[] {
   const unsure = sites.filter(
     (site) =>
-      !isAcquire(site) && !site.partners.some((one) => hasSameKey(one, site) || isKeyOfBatch(one, site)),
+      !isAcquire(site) && !site.partners.some((one) => getsAcquiredKey(one, site) || isKeyOfBatch(one, site)),
   );
   const inLoop = unsure.find((site) => keyAt(site).some(isLoopItem));
   if (inLoop) decline('severalKeys', inLoop.call);

@@ -7,7 +7,7 @@
  */
 import { contains } from 'lockproof-engine/syntax';
 import { isAcquire, type Site } from '../../../../project/description/sites/index.js';
-import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
 import { functionOf, functionsAround } from '../../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
 import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
@@ -54,7 +54,7 @@ export function matchStarts(request: readonly Site[], needs: Needs): [Site, Toke
 function matchReturnedToken({ call }: Site, request: readonly Site[]): [Site, ReturnedToken][] {
   const acquires = request.filter(isAcquire);
   const others = request.filter((site) => !isAcquire(site));
-  if (!acquires.every((one) => one.inner && one.partners.every((partner) => hasSameKey(one, partner))))
+  if (!acquires.every((one) => one.inner && one.partners.every((partner) => getsAcquiredKey(one, partner))))
     decline('severalKeys', call);
   const readers = others.map((site) => site.call);
   const holder = holderOf(replyNode(call));
