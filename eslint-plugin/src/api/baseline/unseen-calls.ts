@@ -24,8 +24,10 @@ import { isInvocation } from '../../semantic/syntax/functions.js';
 /** Names the indirect way of a call, by its kind or by its package. Null for a direct call. */
 function findIndirectWay(model: Model, call: Node): string | null {
   if (call.type !== 'CallExpression') return call.type;
-  const callee = (isCallOf(call, ['apply', 'call']) && calledOn(call)) || call.callee;
-  if (!trySearch(() => targetOf(call.callee) ?? targetOf(callee))) return 'unknown function';
+  const forwarder = [call, call.callee].find((each) => isCallOf(each, ['apply', 'bind', 'call']));
+  const forwarded = forwarder?.type === 'CallExpression' ? calledOn(forwarder) : null;
+  if (!trySearch(() => targetOf(call.callee) ?? (forwarded && targetOf(forwarded))))
+    return 'unknown function';
   const wrapper = isInvocation(call.parent) ? importOf(call.parent.callee) : null;
   return wrapper && !releasesLock(model, call) ? wrapper.module : null;
 }
