@@ -90,38 +90,38 @@ import {
 
 /** Users see the evidence, which several rows may share. The row's own name is for `explain-lock`. */
 type Ruling = readonly [row: string, verdict: Verdict, evidence: EvidenceName];
-type Row = readonly [...Ruling, applies: (facts: Facts) => boolean];
+type Test = (facts: Facts) => boolean;
+type Row = readonly [...Ruling, applies: Test];
 
 interface RowGroup {
   readonly rows: readonly Row[];
   readonly otherwise: Ruling;
 }
 
+const hasComment = (word: 'lock' | 'not-a-lock') => (f: Facts) =>
+  annotationOf(f.keyState.acquire, f.baselineTrace) === word;
+const isInSetting = (name: 'ignoreKeys' | 'lockKeys') => (f: Facts) =>
+  matchesSetting(f.keyState.key, name, f.baselineTrace);
+const isComparedHold: Test = (f) => f.mutations.some(isCompareAndDelete) && isOwnedHold(f);
+const isRenewedByTimer: Test = (f) => f.mutations.some(isHeartbeat) && !f.names.markerKey;
+const isKeptOnSuccess: Test = (f) => isKeptAfterWork(f) && !f.contended.replyEscapes;
+const stopsOrSucceeds: Test = (f) => noticesContention(f) && !hasOnlyFailingPaths(f);
+const isNamedAndCompared: Test = (f) => f.comparesOwner && (f.names.acquire || f.names.lock);
+const admitsCompetitor: Test = (f) => !f.names.release && !rejectsCompetitor(f.contended);
+const isOnlyReadAsData: Test = (f) => !f.comparesOwner && isValueUsed(f) && !f.contended.changesBehaviour;
+const isNamedFlag: Test = (f) => f.names.lockKey && storesFlag(f.keyState) && isReleasedAfterWork(f);
+const comparesOwnToken: Test = (f) => f.inOneRequest && isToken(f.keyState.value) && f.comparesOwner;
+const hasNoOwnDelete: Test = (f) => hasOnlyDeliberateDeletes(f) || isForAnotherKey(f);
+const isOfKnownLibrary: Test = (f) => ![null, OPAQUE_WRAPPER].includes(f.keyState.acquire.library);
+const isSetNxThenExpire: Test = (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState);
+const isOwnedWithIdleRelease: Test = (f) =>
+  (isHold(f.keyState) || (f.names.lockKey && containsFreshRandom(f.keyState.value))) && hasIdleRelease(f);
+
 const DECLARED: readonly Row[] = [
-  [
-    'commentDenies',
-    'notALock',
-    'annotatedNotALock',
-    (f) => annotationOf(f.keyState.acquire, f.baselineTrace) === 'not-a-lock',
-  ],
-  [
-    'commentConfirms',
-    'confirmed',
-    'annotatedLock',
-    (f) => annotationOf(f.keyState.acquire, f.baselineTrace) === 'lock',
-  ],
-  [
-    'settingDenies',
-    'notALock',
-    'ignoredKey',
-    (f) => matchesSetting(f.keyState.key, 'ignoreKeys', f.baselineTrace),
-  ],
-  [
-    'settingConfirms',
-    'confirmed',
-    'configuredKey',
-    (f) => matchesSetting(f.keyState.key, 'lockKeys', f.baselineTrace),
-  ],
+  ['commentDenies', 'notALock', 'annotatedNotALock', hasComment('not-a-lock')],
+  ['commentConfirms', 'confirmed', 'annotatedLock', hasComment('lock')],
+  ['settingDenies', 'notALock', 'ignoredKey', isInSetting('ignoreKeys')],
+  ['settingConfirms', 'confirmed', 'configuredKey', isInSetting('lockKeys')],
 ];
 
 /** Shared by all keys that are set and then deleted or renewed. */
@@ -145,12 +145,7 @@ const PAIRED: readonly Row[] = [
   ['writtenUnderLock', 'notALock', 'writtenUnderLock', isWrittenUnderLock],
   ['flagAroundWork', 'confirmed', 'releasedAfterWork', isFlagAroundWork],
   ['scopedCheckThenSet', 'confirmed', 'releasedAfterWork', isScopedCheckThenSet],
-  [
-    'comparedHold',
-    'confirmed',
-    'ownerCompared',
-    (f) => f.mutations.some(isCompareAndDelete) && isOwnedHold(f),
-  ],
+  ['comparedHold', 'confirmed', 'ownerCompared', isComparedHold],
   ['ignoredContention', 'notALock', 'excludesNoRequest', ignoresContention],
   ['cacheFill', 'notALock', 'storesData', isCacheFill],
   ['documentOrState', 'notALock', 'storesData', (f) => isDocument(f) || isStateFlag(f)],
@@ -162,30 +157,15 @@ const ONE_REQUEST: RowGroup = {
   rows: [
     ...PAIRED,
     ['requestCompares', 'confirmed', 'ownerCompared', (f) => f.comparesOwner],
-    [
-      'heartbeat',
-      'confirmed',
-      'renewedDuringWork',
-      (f) => f.mutations.some(isHeartbeat) && !f.names.markerKey,
-    ],
+    ['heartbeat', 'confirmed', 'renewedDuringWork', isRenewedByTimer],
     ['cutShort', 'confirmed', 'releasedAfterWork', (f) => isCutShortAfterWork(f) && f.contended.skipsWork],
     ['keptMarker', 'notALock', 'markerName', isKeptAsMarker],
     ['deletedOnFailure', 'undecided', 'unclearDelete', isDeletedOnlyByFailureHandler],
     ['busyInFinally', 'confirmed', 'releasedByHolder', (f) => f.names.busyKey && isDeletedInFinally(f)],
     ['namedAndReleased', 'confirmed', 'releasedByHolder', isNamedAndReleased],
     ['namedButKept', 'likely', 'keptOnSuccess', (f) => f.names.lock],
-    [
-      'keptAfterWork',
-      'notALock',
-      'releasedOnlyOnFailure',
-      (f) => isKeptAfterWork(f) && !f.contended.replyEscapes,
-    ],
-    [
-      'noticedContention',
-      'confirmed',
-      'releasedByHolder',
-      (f) => noticesContention(f) && !hasOnlyFailingPaths(f),
-    ],
+    ['keptAfterWork', 'notALock', 'releasedOnlyOnFailure', isKeptOnSuccess],
+    ['noticedContention', 'confirmed', 'releasedByHolder', stopsOrSucceeds],
     ['requestMarker', 'notALock', 'markerName', (f) => f.names.marker],
   ],
   otherwise: ['otherRequest', 'undecided', 'unclearDelete'],
@@ -199,24 +179,14 @@ const TWO_FUNCTIONS: RowGroup = {
     ['namedMarker', 'notALock', 'markerName', isNamedAsMarker],
     ['forcedOnly', 'notALock', 'deliberateRelease', (f) => hasOnlyDeliberateDeletes(f) && !isOwnedHold(f)],
     ['lockout', 'notALock', 'excludesNoRequest', isLockout],
-    [
-      'namedComparison',
-      'confirmed',
-      'ownerCompared',
-      (f) => f.comparesOwner && (f.names.acquire || f.names.lock),
-    ],
+    ['namedComparison', 'confirmed', 'ownerCompared', isNamedAndCompared],
     ['namedPair', 'confirmed', 'pairedRelease', (f) => f.names.release && (f.names.acquire || f.names.lock)],
     ['usedValue', 'notALock', 'storesData', (f) => !f.names.release && !f.comparesOwner && isValueUsed(f)],
     ['pairMarker', 'notALock', 'markerName', (f) => f.names.marker],
     ['namedLock', 'confirmed', 'pairedRelease', (f) => f.names.lock],
     ['ownedHold', 'confirmed', 'ownerCompared', isOwnedHold],
     ['oneTimeCode', 'notALock', 'oneTimeCode', isOneTimeCode],
-    [
-      'noRejection',
-      'notALock',
-      'excludesNoRequest',
-      (f) => !f.names.release && !rejectsCompetitor(f.contended),
-    ],
+    ['noRejection', 'notALock', 'excludesNoRequest', admitsCompetitor],
     ['pairCompares', 'confirmed', 'ownerCompared', (f) => f.comparesOwner],
     ['namedFailure', 'notALock', 'releasedOnlyOnFailure', (f) => f.names.failure],
     ['incrementedPair', 'notALock', 'counter', (f) => f.creation === 'increment'],
@@ -233,35 +203,15 @@ const WITHOUT_NX: RowGroup = {
     ...PAIRED,
     ['plainComparison', 'confirmed', 'brokenAcquire', isReleasedByComparison],
     ['plainMarker', 'notALock', 'markerName', (f) => f.names.marker || storesHeartbeat(f.keyState)],
-    [
-      'plainUsedValue',
-      'notALock',
-      'storesData',
-      (f) => !f.comparesOwner && isValueUsed(f) && !f.contended.changesBehaviour,
-    ],
+    ['plainUsedValue', 'notALock', 'storesData', isOnlyReadAsData],
     ['writtenAfterWork', 'notALock', 'storesData', (f) => !f.names.acquire && isWrittenAfterWork(f)],
-    [
-      'plainFlag',
-      'confirmed',
-      'brokenAcquire',
-      (f) => f.names.lockKey && storesFlag(f.keyState) && isReleasedAfterWork(f),
-    ],
+    ['plainFlag', 'confirmed', 'brokenAcquire', isNamedFlag],
     ['overwrite', 'notALock', 'unconditionalWrite', isPlainOverwrite],
-    [
-      'plainToken',
-      'confirmed',
-      'ownerCompared',
-      (f) => f.inOneRequest && isToken(f.keyState.value) && f.comparesOwner,
-    ],
+    ['plainToken', 'confirmed', 'ownerCompared', comparesOwnToken],
     ['plainHeartbeat', 'confirmed', 'renewedDuringWork', (f) => backsOff(f) && f.mutations.some(isHeartbeat)],
     ['plainNamedLock', 'confirmed', 'brokenAcquire', (f) => f.names.lock && isReleasedAfterWork(f)],
     ['sectionLookAlike', 'likely', 'nonAtomicAcquire', resemblesCriticalSection],
-    [
-      'plainForcedOnly',
-      'notALock',
-      'deliberateRelease',
-      (f) => hasOnlyDeliberateDeletes(f) || isForAnotherKey(f),
-    ],
+    ['plainForcedOnly', 'notALock', 'deliberateRelease', hasNoOwnDelete],
     ['refusableFunction', 'confirmed', 'brokenAcquire', isRefusableLockFunction],
     ['namedAcquire', 'likely', 'nonAtomicAcquire', isNamedAsAcquire],
     ['recordedHolder', 'likely', 'nonAtomicAcquire', recordsHolder],
@@ -285,30 +235,13 @@ const ACQUIRE_ONLY: RowGroup = {
     ['loneWrite', 'notALock', 'unconditionalWrite', (f) => f.creation === 'write'],
     ['loneIncrement', 'notALock', 'counter', (f) => f.creation === 'increment' && !hasLockingCaller(f)],
     ['knownAcquire', 'confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
-    [
-      'libraryAcquire',
-      'confirmed',
-      'lockLibrary',
-      (f) => ![null, OPAQUE_WRAPPER].includes(f.keyState.acquire.library),
-    ],
+    ['libraryAcquire', 'confirmed', 'lockLibrary', isOfKnownLibrary],
     ['loneInitialValue', 'notALock', 'storesData', isInitialValue],
     ['faultyAcquire', 'confirmed', 'excludesCompetitor', isFaultyWithoutRelease],
     ['ignoredAcquire', 'confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
-    [
-      'setNxWrapper',
-      'confirmed',
-      'conditionalAcquire',
-      (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState),
-    ],
+    ['setNxWrapper', 'confirmed', 'conditionalAcquire', isSetNxThenExpire],
     ['loneMarker', 'notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
-    [
-      'idleRelease',
-      'confirmed',
-      'ownerCompared',
-      (f) =>
-        (isHold(f.keyState) || (f.names.lockKey && containsFreshRandom(f.keyState.value))) &&
-        hasIdleRelease(f),
-    ],
+    ['idleRelease', 'confirmed', 'ownerCompared', isOwnedWithIdleRelease],
     ['signOfRelease', 'undecided', 'noReleaseFound', hasSignOfRelease],
     ['cooldown', 'notALock', 'leftToExpire', isCooldownThroughHelper],
     ['failsOpen', 'likely', 'excludesCompetitor', worksWhenRedisFails],
