@@ -1,9 +1,10 @@
 /** Prints what `engine/lock/` answers about one path of a key. */
-import type { Trace } from 'lockproof-engine';
+import { isAcquiredElsewhere, type Trace } from 'lockproof-engine';
 import type { Life } from '../../eslint-plugin/engine/dist/checkers/lifetime/index.js';
 import type { KeyOnPath } from '../../eslint-plugin/engine/dist/lock/key-on-path.js';
+import { compareKeys, readKey } from '../../eslint-plugin/engine/dist/lock/key.js';
 import { listWork } from '../../eslint-plugin/engine/dist/lock/work.js';
-import { printBlock, printNode } from './print.js';
+import { printBlock, printNode, printPlace } from './print.js';
 
 export function printWork(trace: Trace, { keyState }: KeyOnPath): string[] {
   const attempt = trace.commands.find(({ site }) => site === keyState.acquire.site);
@@ -14,13 +15,32 @@ export function printWork(trace: Trace, { keyState }: KeyOnPath): string[] {
   );
 }
 
+/** Each command's key, compared with the lock's. */
+export function printUses({ commands }: Trace, { keyState }: KeyOnPath): string[] {
+  const lines = commands.flatMap(({ site, effects }) =>
+    effects.map((effect) => {
+      const { value, reason } = compareKeys(keyState, readKey(effect.key));
+      return `${printPlace(site)} ${effect.kind}: ${value} key (${reason})`;
+    }),
+  );
+  return printBlock('Uses, by compareKeys (engine/lock/key.ts):', [...new Set(lines)]);
+}
+
+function explainLifetime({ lifetime, isKept, keyState }: KeyOnPath & Life): string {
+  if (isAcquiredElsewhere(keyState)) return 'like the acquires of its key, if there are any';
+  if (lifetime === 'leadership') return 'because isLeadership holds for it or for all of its callers';
+  if (!isKept) return 'because no path keeps the key for a later request';
+  return `because the request keeps the key, and ${lifetime === 'hold' ? 'a' : 'no known'} later one ends it`;
+}
+
 export function printAnswers(key: KeyOnPath & Life): string[] {
+  const roles = key.roles.map(
+    ({ release, value, reason }) => `${printPlace(release.site)}: ${value} (${reason})`,
+  );
   return [
-    ...printBlock(
-      'Uses:',
-      key.uses.map(({ command, effect }) => `${printNode(command.site)}: ${effect.kind}`),
-    ),
+    ...printUses(key.baselineTrace, key),
     ...printWork(key.baselineTrace, key),
-    `Lifetime: ${key.lifetime}`,
+    ...printBlock('Releases, by listRoles (engine/lock/releases.ts):', [...new Set(roles)]),
+    `Lifetime ${key.lifetime}, ${explainLifetime(key)} (engine/checkers/lifetime/index.ts)`,
   ];
 }

@@ -9,7 +9,7 @@ import { locate } from '../../eslint-plugin/dist/semantic/sources.js';
 import { EVIDENCE_TEXTS } from '../../eslint-plugin/engine/dist/classify/evidence.js';
 import type { ClassifiedKey } from '../../eslint-plugin/engine/dist/classify/index.js';
 import { commandsOn } from '../../eslint-plugin/engine/dist/lock/key-on-path.js';
-import { printAnswers, printWork } from './answers.js';
+import { printAnswers, printUses, printWork } from './answers.js';
 import { recordDecisions, type Decisions, type RecordedReport } from './decisions.js';
 import { printBlock, printNode, printPlace, shorten } from './print.js';
 import { fail, openTarget } from './target.js';
@@ -44,7 +44,9 @@ function printReport(
   const fate = guess ? `held back by the guess ${guess.name} at ${printNode(guess.site)}` : exact;
   return printBlock(`Report ${defect} at ${printPlace(site)}: ${fate}`, [
     `by ${by}`,
-    ...(faultTrace ? [...printRun(faultTrace, decisions), ...printWork(faultTrace, key)] : []),
+    ...(faultTrace
+      ? [...printRun(faultTrace, decisions), ...printUses(faultTrace, key), ...printWork(faultTrace, key)]
+      : []),
   ]);
 }
 

@@ -26,6 +26,8 @@ export async function berth(redis, ship, db) {
     'slug(ship) of guards at dock.js:3 `slug(ship)`: the result of a call that was not run',
   );
   expect(stdout).toContain('Classified as confirmed, by criticalSection');
+  expect(stdout).toContain('dock.js:8 delete: same key (oneValue)');
+  expect(stdout).toContain('dock.js:8: end (endsSection)');
   expect(stdout).toContain('dock.js:6 `db.save(ship)`: call');
   expect(stdout).toMatch(
     /Report blindDelete at dock.js:8: a finding\n +by .*checkExpiredLease \(engine\/checkers\//,
