@@ -1,6 +1,6 @@
 /** Runs the cases below `fixtures/fixes`. With `-u`, Vitest rewrites their expected results. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join, sep } from 'node:path';
+import { join, sep } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { draw } from '../../../../scripts/quality/draw.js';
 import { isInShare } from '../../../support/share.js';
@@ -27,12 +27,6 @@ const names = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter(
 /** The cases that `eslint --fix` leaves with more findings or temporary comments than `check --fix`. */
 const WORSE_LIST = 'worse-under-eslint.txt';
 const worseUnderEslint = readFileSync(join(FOLDER, WORSE_LIST), 'utf8').split(/\r?\n/);
-
-/** A known gap: each implementation has a safe fix, but once one of them takes a token, the planner declines the other. */
-const BLOCKED_BY_EARLIER_FIX = [
-  'abstract-class-with-two-implementations',
-  'interface-with-two-implementations',
-];
 
 const spansFiles = ({ applied }: Fixed): boolean =>
   applied.some(
@@ -94,9 +88,7 @@ async function testCase(name: string, changed: Map<string, Versions>): Promise<v
     !onlyMakesChecksAtomic(fixed)
   )
     expect(listOpenGaps(fixed), 'A safe fix leaves no lock undecided').toEqual([]);
-  expect
-    .soft([...unapplied], 'A fix that is announced as safe is applied')
-    .toEqual(BLOCKED_BY_EARLIER_FIX.includes(basename(name, '.txtar')) ? ['other.ts'] : []);
+  expect.soft([...unapplied], 'A fix that is announced as safe is applied').toEqual([]);
   expect.soft(listUnreadable(files, fixed), 'Keys and messages are readable').toEqual([]);
   await expect(input + result).toMatchFileSnapshot(path);
   if (isSameInSteps || spansFiles(fixed)) {

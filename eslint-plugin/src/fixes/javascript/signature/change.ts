@@ -37,7 +37,10 @@ import { findComputedCall, findOtherDeclaration, readsArguments, takesAnyCount }
 import { matching } from '../../../workspace/text-facts.js';
 
 /** A function, and the position of its token. */
-type SignatureChange = Omit<Input, 'option'>;
+interface SignatureChange extends Omit<Input, 'option'> {
+  /** True if the calls that may run another implementation pass the token already. */
+  readonly isGiven?: boolean;
+}
 
 /** Declines unless every caller is known, and returns a doubt for each that cannot be changed along. It searches the whole project. */
 export const checkSignatures = (changes: readonly SignatureChange[], search: Search): Caveat[] =>
@@ -119,15 +122,14 @@ function mayReachUnknown({ callee }: CallExpression, fn: FunctionNode): boolean 
  */
 function toleratesChange(
   other: FunctionNode,
-  { fn, index }: SignatureChange,
+  { fn, index, isGiven }: SignatureChange,
   all: readonly SignatureChange[],
 ): boolean {
   if (all.some((change) => change.fn === other && change.index === index)) return true;
   return (
     !familyOf(fn).overridden.includes(other) &&
     !all.some(({ fn: changed }) => familyOf(other).types.includes(ownerOf(changed) ?? changed)) &&
-    parametersOf(other).length <= index &&
-    !takesAnyCount(other)
+    (!!isGiven || (parametersOf(other).length <= index && !takesAnyCount(other)))
   );
 }
 

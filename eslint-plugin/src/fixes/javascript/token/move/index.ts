@@ -23,9 +23,16 @@ import type { SelectedLock } from '../selection.js';
 import { isInFallback, type Tightening } from '../tighten/match.js';
 import { keepsCommand } from '../write.js';
 import { climbToStarts, findNestedAcquire, requestOf } from './callers.js';
+import { assertArgumentsStay, matchGivenWidening } from './ignored-token.js';
 import { findInput, findOperand, findTokenRead, type InputFinder } from './inputs.js';
 import { matchMove, type Move, type MovePolicy, type Step, type TokenSource } from './match.js';
-import { findGivenInput, findTokenInput, matchRequiredInput, matchRequiredWidening } from './required.js';
+import {
+  findGivenInput,
+  findPassedInput,
+  findTokenInput,
+  matchRequiredInput,
+  matchRequiredWidening,
+} from './required.js';
 import { checkSingleMove, matchSharedOperand } from './single.js';
 import { matchSlot } from './slots.js';
 import { matchStarts, returnsStoredValue, type Needs } from './starts.js';
@@ -56,17 +63,18 @@ export function planWith(parameter: Parameter, lock: SelectedLock): Move {
 
   const route = new Set([...starts.keys()].flatMap(chainOf).flatMap(({ inner }) => inner?.helper?.fn ?? []));
   const policy: MovePolicy = {
-    findInput: (site) => needs.findInput(site) ?? (request ? null : findGivenInput(site, starts)),
+    findInput: request ? needs.findInput : (site) => findTokenInput(site) ?? findGivenInput(site, starts),
     widen: (fn, site) =>
       parameter === 'optional'
         ? matchWidening(fn, site, route, lock.search)
-        : matchRequiredWidening(fn, site, parameter === 'last'),
+        : (matchGivenWidening(site) ?? matchRequiredWidening(fn, site, parameter === 'last')),
     matchOperand: request ? matchSharedOperand : matchOptionalOperand,
     entersExisting: !request,
   };
   const move = matchMove(starts, policy, helpers.toReversed());
   if (request) return checkSingleMove(request, move, policy.findInput, route);
 
+  assertArgumentsStay(move);
   const inputs = helpers.flatMap((site) => matchRequiredInput(site, policy.findInput(site), move) ?? []);
   const tightenings = distinct(inputs, ({ fn }) => fn);
   assertTypesFit(move, policy.findInput, tightenings);
@@ -88,7 +96,7 @@ export function planWith(parameter: Parameter, lock: SelectedLock): Move {
 
 function describeNeeds(lock: SelectedLock): Needs {
   const { request, isUnique } = lock;
-  if (!request) return { findInput: findTokenInput, isUnique, usesResult: helpersReturnToken(lock) };
+  if (!request) return { findInput: findPassedInput, isUnique, usesResult: helpersReturnToken(lock) };
   const { acquire, sites } = request;
   const releases = lock.sites.filter((site) => !isAcquire(site));
   const fields = releases.flatMap((site) => propertyName(findTokenRead(site) ?? site.call) ?? []);

@@ -130,7 +130,7 @@ export function matchMove(
 function matchArgument(site: Site, from: TokenSource, input: ExistingInput | Widening): Step {
   const operand = argumentFor(input, site.call);
   if (operand === 'hidden') decline('spreadArguments', site.call);
-  return operand === 'omitted' || input.kind === 'widening'
+  return operand === 'omitted' || (input.kind === 'widening' && !input.isGiven)
     ? { site, from, kind: 'pass', input }
     : { site, from, kind: 'replace', operand };
 }

@@ -25,17 +25,18 @@ import { decline } from '../../../plan/draft.js';
 import { existingRef } from '../../command/token-ref.js';
 import { takesAnyCount } from '../../signature/dependents.js';
 import { listReads, matchTightening, type Tightening } from '../tighten/match.js';
+import { findIgnoredToken } from './ignored-token.js';
 import { findInput, findOperand, type ExistingInput } from './inputs.js';
 import type { Move, TokenSource } from './match.js';
 import type { Widening } from './widening.js';
 
 /** The input that carries a site's value, if it serves no other purpose and every caller can put a token there. */
 export const findTokenInput: (site: Site) => ExistingInput | null = once((site: Site) => {
-  const input = findInput(site, findTokenInput);
+  const input = findInput(site, findPassedInput);
   const callers = site.helper?.callers ?? [];
   // Without a caller, nothing shows that the acquire is given a token.
   if (!input?.read || (isAcquire(site) && callers.length === 0)) return null;
-  const operand = findOperand(site, findTokenInput);
+  const operand = findOperand(site, findPassedInput);
   const isOperand = !!operand && (hasOwnFallback(site) || contains(operand, input.read));
   const mayOmit = isOptionalBelow(site);
   const canPass = ({ call }: Site): boolean => {
@@ -47,6 +48,10 @@ export const findTokenInput: (site: Site) => ExistingInput | null = once((site: 
   );
   return isOperand && reads.length === 1 && !hasOtherDefaults(input) && callers.every(canPass) ? input : null;
 });
+
+/** Where the callers pass a site's value, even if its helper has yet to declare that parameter. */
+export const findPassedInput = (site: Site): ExistingInput | null =>
+  findTokenInput(site) ?? findIgnoredToken(site);
 
 /** True if the input has a default or a fallback, in this function or in a helper that it is handed on to. */
 function isOptionalBelow(site: Site): boolean {

@@ -36,6 +36,8 @@ export interface Widening extends Input {
   readonly kind: 'widening';
   /** True if every caller moves with it, so that no call is left without a token. */
   readonly isRequired: boolean;
+  /** True if the declarations have the parameter already, and the calls through them pass it. */
+  readonly isGiven?: boolean;
   /** The name of a parameter that takes the lock's stored owner, and no new token. */
   readonly owner?: string;
   /** The declarations that repeat the signature. */
@@ -119,7 +121,7 @@ function findOmittedParameter(fn: FunctionNode, callers: Callers, site: Site, se
   return index < parametersOf(fn).length && mayShiftParameters({ fn, index }, search) ? index : null;
 }
 
-function takesTokenAt(fn: FunctionNode | Signature, index: number): boolean {
+export function takesTokenAt(fn: FunctionNode | Signature, index: number): boolean {
   const parameter = parametersOf(fn)[index];
   return (
     !!parameter && TOKEN_NAMES.includes(propertyName(patternOf(parameter)) ?? '') && acceptsString(parameter)
