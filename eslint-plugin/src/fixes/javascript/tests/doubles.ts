@@ -1,13 +1,22 @@
 /** Finds what a suite puts in the place of the object that a call is made on. */
 import { isClientPackage, libraryOfPackage } from 'lockproof-engine/clients';
 import { commandSpec } from 'lockproof-engine/commands';
-import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, isCallOf, rootOf, stringValue } from '../../../semantic/syntax/ast.js';
+import {
+  ancestorsOf,
+  contains,
+  functionName,
+  isFunction,
+  isOfType,
+  propertyName,
+} from 'lockproof-engine/syntax';
+import { calledOn, classOf, isCallOf, rootOf, stringValue } from '../../../semantic/syntax/ast.js';
 import { commandName } from '../../../semantic/redis/commands.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
 import { FILE, IMPORTS } from '../../../semantic/reach.js';
 import { moduleNameOf } from '../../../semantic/resolution/references.js';
 import { fileOf, hasNodeOfType, nodesIn, projectOf, textOf } from '../../../semantic/sources.js';
+import { invocationOf } from '../../../semantic/syntax/functions.js';
+import { listMethods, methodsNamed } from '../../../semantic/types/contracts.js';
 import { statementOf } from '../../../semantic/syntax/statements.js';
 import { readsOfName } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
@@ -65,6 +74,8 @@ export const listStandIns = (suite: Suite, call: CallExpression, name: string): 
       const factory = sharedFactoryOf(member);
       if (factory !== null && !nodesNamed(suite, factory).some(isUse)) return false;
       const modules = listModulesMockedWith(suite, member);
+      if (!modules.some((module) => providesReceiver(module, call)) && replacesSender(suite, member, call))
+        return false;
       if (modules.length === 0 || !originOf(call).isComplete) return true;
       return modules.some((module) => providesReceiver(module, call));
     });
@@ -79,6 +90,26 @@ function mayBeOfClient(member: Member): boolean {
     others.length === 0 ||
     others.some((each) => commandSpec(commandName(propertyName(each) ?? ''))) ||
     CLIENT_WORD.test(textOf(statementOf(member) ?? member))
+  );
+}
+
+/**
+ * True in a double of the class that makes the call, such as `{ withLock, get, del }`. It stubs the calling method, which no client has,
+ * and has nothing that the class lacks. A suite that makes or calls the real one may still give it that double as its client.
+ */
+function replacesSender(suite: Suite, member: Member, call: CallExpression): boolean {
+  const [owner, receiver] = [classOf(call), calledOn(call)];
+  if (!owner?.id || !receiver || isOfType(receiver, 'ThisExpression', 'Super')) return false;
+  const method = listMethods(owner).find((one) => contains(one, call));
+  const name = method && functionName(method);
+  if (!name || commandSpec(commandName(name)) || !siblingOf(member, name)) return false;
+  const isMade = (node: Node): boolean =>
+    node.type === 'Identifier' && (!!invocationOf(node) || node.parent.type === 'ArrayExpression');
+  return (
+    siblingsOf(member).every((one) => methodsNamed(owner, propertyName(one)).length > 0) &&
+    select(valuesOf(receiver, IMPORTS), name, IMPORTS).every(({ node }) => !node || !isFunction(node)) &&
+    !nodesNamed(suite, owner.id.name).some(isMade) &&
+    !nodesNamed(suite, name).some(invocationOf)
   );
 }
 
