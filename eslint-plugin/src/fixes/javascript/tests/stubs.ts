@@ -103,6 +103,16 @@ export function listStubUses(suite: Scope, name: string): StubUse[] {
   return uses;
 }
 
+/** True where a test gives a function its reply, or asserts on its calls. That does not call it, unlike `expect(unlock).toThrow()`. */
+export function onlyHandlesStub(reference: Node): boolean {
+  const { path, project } = fileOf(reference);
+  const parent = parentOf(wrapped(reference));
+  if (!parent || !project.isTest(path) || invocationOf(reference)) return false;
+  if (isCallOf(parent, ['mocked'])) return onlyHandlesStub(parent);
+  if (isCallOf(parent, ['expect'])) return readChain(parent).members.some((name) => name.includes('Called'));
+  return readChain(reference).members.slice(0, 1).some(isStubMember);
+}
+
 /** The expressions that yield the stub, given a node that has the method's name. */
 function stubsAt(suite: Scope, node: Node): Node[] {
   if (node.type === 'MemberExpression') return [node];

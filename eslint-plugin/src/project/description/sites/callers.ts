@@ -31,6 +31,8 @@ import type { RouteRecord } from './record.js';
 export interface Search {
   readonly reach: Reach;
   readonly record: RouteRecord;
+  /** Rules out a reference that leads to no call. */
+  readonly isInert?: (reference: Node) => boolean;
 }
 
 /** A method's relatives. A plain function has none. */
@@ -96,7 +98,7 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
   const possible = found
     .flatMap((callers) => callers.possible)
     .filter((node) => !isExportOfDependency(node) && !isOfRedisClient(node) && mayName(node, fn))
-    .filter((node) => !isOfUnrelatedType(node, fn));
+    .filter((node) => !isOfUnrelatedType(node, fn) && !search.isInert?.(node));
   const confirmed = possible.filter((node) => standsFor(node, fn, search));
   const calls = [
     ...found.flatMap((callers, index) =>
@@ -106,7 +108,9 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
     ),
     ...confirmed.flatMap((node) => invocationOf(node) ?? []),
   ];
-  const passedOn = found.flatMap((callers) => callers.passedOn).find((node) => !readsOwnProperty(node));
+  const passedOn = found
+    .flatMap((callers) => callers.passedOn)
+    .find((node) => !readsOwnProperty(node) && !search.isInert?.(node));
   const other = passedOn ?? possible.find((node) => !confirmed.includes(node));
   const path = found.find(({ unreadable }) => unreadable)?.unreadable;
   return {

@@ -16,6 +16,7 @@ import { caveatAt, type Draft } from '../../../plan/draft.js';
 import type { FixRequest } from '../../../request.js';
 import { findUnseenCaller } from '../../signature/change.js';
 import { findOtherDeclaration } from '../../signature/dependents.js';
+import { onlyHandlesStub } from '../../tests/stubs.js';
 import { isNeverEmpty } from '../plan.js';
 import { findMarkedInput, listMarkedInputs } from './marker.js';
 import { isInFallback, matchTightening, type Tightening } from './match.js';
@@ -59,7 +60,7 @@ const searchFrom = (file: OpenFile): Search => ({ reach: WITH_TESTS, record: new
 
 /** Null while any call, in a test too, may pass no token. */
 function matchUnusedFallback(input: Input, search: CallerSearch): Tightening | null {
-  const isUnused = alwaysGetsToken(input, search, new Set());
+  const isUnused = alwaysGetsToken(input, { ...search, isInert: onlyHandlesStub }, new Set());
   return isUnused && !findOtherDeclaration(input.fn) ? matchTightening(input) : null;
 }
 
