@@ -70,6 +70,10 @@ export const CHANGES = {
     en: 'A call that may also get other keys now changes only a key that holds this token',
     zh: '有一处调用可能还会收到其他键，而它现在只修改保存着这个令牌的键',
   },
+  idOfInstance: {
+    en: "The command now spares a lock that has another id. Requests that share this id can still end each other's lock",
+    zh: '这条命令不再影响 ID 不同的锁。共用这个 ID 的请求仍可能结束彼此的锁',
+  },
   ownerAssumed: {
     en: 'The lock is released only if this parameter or field has the value that the acquire stored',
     zh: '只有这个参数或字段收到加锁时写入的值，锁才会被释放',

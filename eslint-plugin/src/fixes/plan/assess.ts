@@ -161,7 +161,8 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
     request.file.language || draft.caveats?.length ? [] : verifyExtent(subject, draft, verifiers, files);
   if (!moved && !finding) return listExcesses();
 
-  const keepsToken = !!draft.onlyNarrows || draft.title === 'addNx';
+  const admitsSharedId = !!draft.caveats?.some(({ change }) => change === 'idOfInstance');
+  const keepsToken = !!draft.onlyNarrows || draft.title === 'addNx' || admitsSharedId;
   const isOfFinding = !moved && !!finding;
   const judgement = isOfFinding
     ? own.judgeFix(finding, { mayRevealToken: keepsToken, isExcused: (one) => isOfPrecaution(one, request) })

@@ -11,7 +11,7 @@
  */
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
-import { descriptionOf, type LockDescription } from '../../../project/description/lock.js';
+import { describeFromUses, descriptionOf, type LockDescription } from '../../../project/description/lock.js';
 import {
   holdsOnEveryPath,
   isAcquire,
@@ -45,10 +45,11 @@ import { matchRequiredWidening } from '../token/move/required.js';
 import type { Widening } from '../token/move/widening.js';
 import { writeMove } from '../token/move/write.js';
 import { followsFromKey } from '../token/plan.js';
+import { findOwnerOfInstance } from './instance.js';
 import {
   findNamesake,
-  findOwnerOfInstance,
   findOwnerOfRequest,
+  isAlwaysPaired,
   listRecords,
   nameOwner,
   type Owner,
@@ -95,15 +96,15 @@ function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node, isChecke
   if (stores.length === 0 || !stores.every(storesOwner)) return null;
   const lock = descriptionOf(file, fileLock, PROJECT);
   const command = lock.all.find((site) => withCallers(site).some(({ call }) => call === reported));
-  if (!command || !isBlind(command.use) || leadsBack(command) || !lock.value.isAccepted) return null;
+  if (!lock.value.isAccepted) return null;
+  if (!command) return matchRenewalBySet(lock, fileLock, reported);
+  if (!isBlind(command.use) || leadsBack(command)) return null;
   const acquires = lock.all.filter(isAcquire);
   const isRenewal = command.use.role === 'renew';
-  const own = findOwnerOfInstance(command, lock.all);
-  // A release that is not shown to be the holder's may run in another process, or may mean to clear the key.
+  const own = findOwnerOfInstance(command, lock);
   if (own)
-    return own.isShown || isRenewal
-      ? { lock, command, owners: new Map([[command, own]]), parameter: null }
-      : null;
+    return own.isSentByHolder ? { lock, command, owners: new Map([[command, own]]), parameter: null } : null;
+  if (command.use.command.value) return null;
   // The requests of a section get a token of their own. Only a renewal that none of them sends is left to follow.
   const isSection = lifetimeOf(file, fileLock) === 'section' && (!!fileLock.acquire || isPaired(command));
   const isUnused = !isChecked && isUnusedSibling(command, acquires);
@@ -123,12 +124,39 @@ function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node, isChecke
   return holdsOnEveryPath(command, getsOwner) ? { lock, command, owners, parameter } : null;
 }
 
-const isBlind = ({ role, guard, isAtomic, command, call }: JavaScriptUse): boolean =>
-  (role === 'release' || role === 'renew') &&
-  !guard?.owner &&
-  !isAtomic &&
-  !command.value &&
-  !findTokenBranch(call);
+/**
+ * For a helper such as `extend(key, owner)`, whose SET XX counts as an overwrite because its parameter may have any value. It renews if
+ * each request passes what it has stored. Without callers, the lock's release has to compare a parameter of that name.
+ */
+function matchRenewalBySet(found: Route['lock'], fileLock: FileLock, reported: Node): Route | null {
+  const set = found.uses.find(({ call, role }) => call === reported && role === 'overwrite');
+  const stored = set?.value && asParameter(set.value)?.variable;
+  if (!stored || !set.command.options.xx || !set.command.options.ttl) return null;
+  const renewal: JavaScriptUse = { ...set, role: 'renew', value: null };
+  const uses = found.uses.map((use) => (use === set ? renewal : use));
+  const lock = { ...found, uses, ...describeFromUses(found.file, fileLock, uses, PROJECT) };
+  const command = lock.all.find(({ call }) => call === reported);
+  const owner = command && isBlind(renewal) && findNamesake(command, lock);
+  if (!owner || bindingOf(owner.value) !== stored) return null;
+  const isShown = isAlwaysPaired(command);
+  const isCompared = uses.some(
+    ({ role, value }) => role === 'release' && value && asParameter(value)?.variable.name === stored.name,
+  );
+  return isShown || (isCompared && command.helper?.callers.length === 0)
+    ? { lock, command, owners: new Map([[command, { ...owner, isShown }]]), parameter: null }
+    : null;
+}
+
+/** True for a SET that a script can replace where it stands. */
+const isDirectSet = ({ wrappers, command: { queued, callback, options } }: JavaScriptUse): boolean =>
+  wrappers.length === 0 && !queued && !callback && !options.get && !options.hidden;
+
+const isBlind = (use: JavaScriptUse): boolean =>
+  (use.role === 'release' || use.role === 'renew') &&
+  !use.guard?.owner &&
+  !use.isAtomic &&
+  (!use.command.value || (isDirectSet(use) && !use.guard)) &&
+  !findTokenBranch(use.call);
 
 /** True if the function around a site is told which key to act on. One that looks the key up would have to look the owner up too. */
 function isHelperForKey(site: Site): boolean {
@@ -162,8 +190,8 @@ function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisError
   });
   const move = matchMove(starts, { findInput: () => null, widen, entersExisting: false }, [command]);
   const plan = writeMove(move);
-  for (const { value, isShown } of owners.values())
-    if (!isShown) plan.caveats.push(caveatAt('ownerAssumed', value));
+  for (const { value, isShown, mayBeShared } of owners.values())
+    if (!isShown) plan.caveats.push(caveatAt(mayBeShared ? 'idOfInstance' : 'ownerAssumed', value));
   plan.signatures.push(...listSignatureChanges(move));
   const name = plan.refs.get(use)?.text ?? '';
   const isText =
@@ -171,7 +199,8 @@ function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisError
     [...owners.values()].every(({ value }) => hasType(value, 'string'));
   // The client has turned a number or an ObjectId into text, and the script gets the same.
   const token = stringRef(isText ? name : `String(${name})`);
-  const edits = makeAtomic(plan, use, token, { all: lock.all, keepsRedisErrors });
+  const takesFreeKey = !!use.command.value && !use.command.options.xx;
+  const edits = makeAtomic(plan, use, token, { all: lock.all, keepsRedisErrors, takesFreeKey });
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
     ...plan.finish(edits),

@@ -10,23 +10,21 @@ import {
   withCallers,
   type Site,
 } from '../../../project/description/sites/index.js';
-import { findHoldingInstance, isValueOfInstance } from '../../../project/description/sites/instance.js';
 import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.js';
 import { isSharedState } from '../../../project/description/sites/shared-state.js';
-import { calledOn, classOf, functionOf, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { calledOn, functionOf, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.js';
 import { activationOf, asParameter, parametersOf } from '../../../semantic/syntax/functions.js';
 import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { callersOf } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
 import { mayHaveType } from '../../../semantic/types/infer.js';
 import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { convertedBy } from '../command/operands.js';
 import { namesSameAt } from '../text/names.js';
 import { readsClockOrChance } from '../token/plan.js';
-import { takesOver } from '../token/selection.js';
 import { isGivenAsOwner } from './origin.js';
 
 export interface Owner {
@@ -35,10 +33,12 @@ export interface Owner {
   readonly text?: string;
   /** False if only a review can show that the acquire has stored this value. */
   readonly isShown: boolean;
+  /** True for the id of an instance in which several requests may take or end the lock. */
+  readonly mayBeShared?: boolean;
 }
 
 /** The stored value as a site on the way to the acquire spells it; null if a helper below that site makes it. */
-function storedAt({ inner, use, call }: Site): Node | null {
+export function storedAt({ inner, use, call }: Site): Node | null {
   const below = inner && storedAt(inner);
   const input = below && inputOf(below);
   const given = inner ? input && input.fn === inner.helper?.fn && argumentFor(input, call) : use.value;
@@ -77,18 +77,8 @@ export function findOwnerOfRequest({ partners, call }: Site): Owner | null {
     : null;
 }
 
-/** The constant field or variable that every acquire stores, such as the id of a leader's process. */
-export function findOwnerOfInstance(site: Site, all: readonly Site[]): Owner | null {
-  const acquires = all.filter(isAcquire);
-  const holder = classOf(site.call) ?? sourceOf(site.call).ast;
-  const owner = findOwnerOfRequest({ ...site, partners: acquires });
-  if (!owner || !isValueOfInstance(owner.value, holder) || takesOver(site, all)) return null;
-  const ofHolder = all.filter((one) => one === site || isAcquire(one) || one.use.role === 'renew');
-  return { ...owner, isShown: isAlwaysPaired(site) || !!findHoldingInstance(ofHolder) };
-}
-
 /** True if only requests that have acquired the lock lead to a site. */
-const isAlwaysPaired = (site: Site): boolean =>
+export const isAlwaysPaired = (site: Site): boolean =>
   withCallers(site).every((one) => isPaired(one) && !one.helper?.escape);
 
 /** The last name of a variable or field. Any record has an `id`, which is seldom that of the owner. */

@@ -22,6 +22,7 @@ import { isConcatenation, logCallAround } from '../../../semantic/flow/trace.js'
 import { textOf } from '../../../semantic/sources.js';
 import { liftOperand, parsesValue } from './generic-wrappers.js';
 import type { JavaScriptUse } from './index.js';
+import { shapeOfKeepScript } from './keep-script.js';
 import { deletesBlindly, holeName, outlineScript } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
 import { roleOfCommand } from '../../../semantic/redis/roles.js';
@@ -179,6 +180,8 @@ function describeScript(command: RedisCommand, key: Node, executed?: Executed): 
       ? { role: 'acquire', value: args[position - 1] }
       : { role: 'unknown' };
   }
+  if (outline && outline.shape === shapeOfKeepScript() && args[0])
+    return { role: 'renew', value: args[0], isAtomic: true };
   if (outline?.onlyDeletes) return { role: 'release' };
   const hasReleased = executed?.lock.releases.includes(executed.lockCall);
   if (executed && hasReleased && deletesAmongOtherWork(command, executed.lockCall.keyNode))

@@ -39,6 +39,8 @@ export interface LockContext {
   readonly isPrecaution?: boolean;
   /** True if the token is a record, which only the client's own `eval` serialises. */
   readonly needsScript?: boolean;
+  /** True if a renewal has to set a missing key, as its SET did. No acquire may have come before it. */
+  readonly takesFreeKey?: boolean;
   /** The GET of a check that stays, or the call of its helper, if the use has no guard. */
   readonly read?: CallExpression;
   /** The functions whose parameters or result change. */

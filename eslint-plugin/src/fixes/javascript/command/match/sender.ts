@@ -30,6 +30,8 @@ export interface Script {
   readonly ttl: Ttl | null;
   /** The value that a SET stores in place of the old one. */
   readonly newValue: Node | null;
+  /** True if a renewal also sets a missing key. */
+  readonly takesFreeKey?: boolean;
 }
 
 export type DirectSender = {
@@ -74,6 +76,10 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const newValue = role === 'overwrite' ? matchNewValue(use, library) : null;
   const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
   const requires = isOptionalChain(call) ? [receiver.client] : [];
+  if (needs.takesFreeKey) {
+    const script = { ...matchScript(channel, call), ttl, takesFreeKey: true };
+    return { kind: 'script', script, ...receiver, requires, doubts };
+  }
   // The runtime rejects when Redis stalls, where the client would have waited.
   const mayCrash = (): boolean => (!!ttl || throws) && mayRejectUnhandled(call);
   // The runtime would refuse a stub, which can be given an `eval`.

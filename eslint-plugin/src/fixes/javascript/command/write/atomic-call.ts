@@ -6,6 +6,7 @@
  */
 import { dialectOf } from 'lockproof-engine/clients';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { KEEP_SCRIPT } from '../../../../project/description/uses/keep-script.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { membersOf } from '../../../../semantic/syntax/ast.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
@@ -121,7 +122,11 @@ export function listScriptArguments(script: Script, target: Target): (string | s
   return listEvalArguments(script.form, use.call, name, key, values);
 }
 
-function declareScript({ ttl, newValue }: Script, { names, use: { call, command }, token }: Target): string {
+function declareScript(
+  { ttl, newValue, takesFreeKey }: Script,
+  { names, use: { call, command }, token }: Target,
+): string {
+  if (takesFreeKey) return names.script(call, 'KEEP_LOCK_SCRIPT', KEEP_SCRIPT);
   // With XX, a missing key stays missing.
   const mayBeMissing = token.isNullable && !command.options.xx;
   const update = ifOwner("'set', KEYS[1], ARGV[3], 'PX', ARGV[2]", mayBeMissing);
