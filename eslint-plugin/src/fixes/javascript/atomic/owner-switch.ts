@@ -17,11 +17,16 @@ import { inputOf, isSameInput } from '../../../semantic/syntax/inputs.js';
 import { closureOf } from '../../../support/groups.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 
-export function findOwnerSwitch(release: Node): Node | null {
+/** @param acquires those of the release's own section, if its function has one */
+export function findOwnerSwitch(release: Node, acquires: readonly Node[] = []): Node | null {
   const fn = functionOf(release);
   if (!fn || fn.params.length === 0) return null;
   const own = listChoices(release);
-  const checks = listOwnerChecks(fn).filter((check) => !contains(check, release));
+  const checks = listOwnerChecks(fn)
+    .filter((check) => !contains(check, release))
+    .filter(
+      (check) => acquires.length === 0 || acquires.some((acquire) => isOfSection(check, acquire, release)),
+    );
   // The choices that lead to a check, and that the release does not need.
   const listSwitches = (check: Node): Node[] =>
     listChoices(check)
@@ -31,6 +36,17 @@ export function findOwnerSwitch(release: Node): Node | null {
   const switches = checks.map(listSwitches);
   return switches.every(({ length }) => length > 0) ? (switches[0]?.[0] ?? null) : null;
 }
+
+/** True for a check on the way from an acquire to its release, or in that release's place. Any other belongs to another section. */
+function isOfSection(check: Node, acquire: Node, release: Node): boolean {
+  if (check.range[0] < acquire.range[1] || areAlternatives(check, acquire)) return false;
+  return check.range[0] < release.range[0] || areAlternatives(check, release);
+}
+
+const areAlternatives = (one: Node, other: Node): boolean =>
+  listChoices(one).some(([test, side]) =>
+    listChoices(other).some((choice) => choice[0] === test && choice[1] !== side),
+  );
 
 /** The tests on the way to a node, each with the side or the `case` that leads there. */
 const listChoices = (node: Node): (Condition | [Node, Node])[] => [

@@ -30,8 +30,17 @@ export function matchCommand(
   if (use.hasOptionalCheck) decline('optionalCheck', call);
   const site = context.all.find((one) => one.call === call);
   // A check that stays passes on the value that it has read, whoever owns it.
-  const calls = context.read || use.isAtomic ? [] : site ? withCallers(site).map((one) => one.call) : [call];
-  const ownerSwitch = use.role === 'release' && calls.map(findOwnerSwitch).find(Boolean);
+  const releases = context.read || use.isAtomic ? [] : site ? withCallers(site) : [{ call, partners: [] }];
+  const ownerSwitch =
+    use.role === 'release' &&
+    releases
+      .map((one) =>
+        findOwnerSwitch(
+          one.call,
+          one.partners.map((acquire) => acquire.call),
+        ),
+      )
+      .find(Boolean);
   if (ownerSwitch) decline('ownerSwitch', ownerSwitch);
   if (isKeyMadeOfToken(use, token, context)) decline('tokenAsKey', call);
   const isInRequest = !!site && isPaired(site);
