@@ -49,7 +49,7 @@ export interface Overlap {
 }
 
 /** Other code of A's process, such as a shutdown hook or a timer, that runs while A works. A is not resumed. */
-export interface Meanwhile extends Pick<Overlap, 'acquire'> {
+interface Meanwhile extends Pick<Overlap, 'acquire'> {
   readonly step: Step;
   /** The path that runs the step on its own. */
   readonly from: Plan;
