@@ -1,12 +1,12 @@
 /** Finds the id that an object or a module stores in all of its acquires, such as that of a leader's process. */
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import type { LockDescription } from '../../../project/description/lock.js';
-import { isAcquire, type Site } from '../../../project/description/sites/index.js';
+import { isAcquire, withCallers, type Site } from '../../../project/description/sites/index.js';
 import { findHoldingInstance, isValueOfInstance } from '../../../project/description/sites/instance.js';
 import { isSharedState } from '../../../project/description/sites/shared-state.js';
 import type { JavaScriptUse, KeyUses } from '../../../project/description/uses/index.js';
 import { storedIn } from '../../../semantic/resolution/members.js';
-import { nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
 import { classOf, functionOf, isCallOf, isOfThis, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
 import { bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
@@ -25,18 +25,25 @@ export function findOwnerOfInstance(
   site: Site,
   { all, uses }: KeyUses & LockDescription,
 ): OwnerOfInstance | null {
-  const acquires = all.filter(isAcquire);
+  const competitors = all.filter((one) => isSectionElsewhere(one, site, all));
+  const acquires = all.filter((one) => isAcquire(one) && !competitors.includes(one));
   const owner = findConstantId(site, acquires) ?? findAssignedId(site, acquires);
   if (!owner || takesOver(site, all)) return null;
   const ofHolder = all.filter((one) => one === site || isAcquire(one) || one.use.role === 'renew');
   const holds = isAlwaysPaired(site) || !!findHoldingInstance(ofHolder);
   return {
     value: owner.value,
-    isShown: owner.isShown && holds,
+    isShown: owner.isShown && holds && competitors.length === 0,
     mayBeShared: !holds && (site.use.role === 'release' || !!site.use.command.value),
     isSentByHolder: holds || site.use.role === 'renew' || stopsTimerOfLock(site, uses),
   };
 }
+
+/** True for an acquire, such as a migration's, whose function has its own release, and whose file never sends this command. */
+const isSectionElsewhere = (acquire: Site, site: Site, all: readonly Site[]): boolean =>
+  isAcquire(acquire) &&
+  all.some(({ use, call }) => use.role === 'release' && activationOf(call) === activationOf(acquire.call)) &&
+  withCallers(site).every(({ call }) => fileOf(call).path !== acquire.use.path);
 
 function findConstantId(site: Site, acquires: Site[]): Owner | null {
   const owner = findOwnerOfRequest({ ...site, partners: acquires });
