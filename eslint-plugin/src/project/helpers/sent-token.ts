@@ -3,7 +3,7 @@
  *
  *     await queue.add('export', { id, owner });          await unlock(key, job.data.owner);
  */
-import { fileWithPattern, keyNamesOf, type Command, type Trace } from 'lockproof-engine';
+import { fileWithPattern, isOnePattern, keyNamesOf, type Command, type Trace } from 'lockproof-engine';
 import { isSendingName } from 'lockproof-engine/vocabulary';
 import { propertyName } from 'lockproof-engine/syntax';
 import { findRelease } from '../../locks/holds.js';
@@ -56,7 +56,9 @@ function listHandOvers(trace: Trace, pattern: string): { token: Value; messages:
   const { stopped, plan, server, events } = trace;
   if (stopped !== null || plan.failingCall) return [];
   return server.acquired
-    .filter((held) => keyNamesOf(held.acquire).pattern === pattern && !findRelease(trace, held))
+    .filter(
+      (held) => isOnePattern(keyNamesOf(held.acquire).pattern ?? '*', pattern) && !findRelease(trace, held),
+    )
     .map(({ acquire, value }) => ({
       token: value,
       messages: events

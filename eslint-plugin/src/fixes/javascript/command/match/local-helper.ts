@@ -72,10 +72,14 @@ export function matchLocalHelper(
   const alike = all.filter((site) => site.use.path === use.path && isPlain(site.use));
   // A later fix may rewrite a twin of this command, and both should read alike.
   const { commands } = fileOf(call).facts();
+  const isLockKey = (other: Node): boolean =>
+    isOnePattern(evaluateKey(key).pattern, evaluateKey(other).pattern);
   const twinWants = commands
     .filter((other) => other.call !== call && other.op === command.op && !other.queued)
     .some((other) =>
-      script.ttl ? textOf(other.call) === textOf(call) : namesKey(other, key) && needsCallback(other.call),
+      script.ttl
+        ? textOf(other.call) === textOf(call)
+        : other.keys.every(isLockKey) && needsCallback(other.call),
     );
   const isWanted = alike.length > 1 || twinWants || needsCallback(call);
   const isNameFree = (): boolean => nodesIn(sourceOf(call).ast).every((node) => propertyName(node) !== name);
@@ -107,9 +111,6 @@ function onlySends(fn: FunctionNode, sent: RedisCommand): boolean {
 }
 
 const isSameClient = (one: Node, other: Node): boolean => textOf(resolve(one)) === textOf(resolve(other));
-
-const namesKey = ({ keys }: RedisCommand, key: Node): boolean =>
-  keys.every((other) => isOnePattern(evaluateKey(key).pattern, evaluateKey(other).pattern));
 
 /** True if the expression reads a variable of a function. */
 const isLocal = (expression: Node): boolean =>
