@@ -1,7 +1,7 @@
 /** Compares the locks that go through a helper's finding with those that its baseline entry has recorded. */
 import type { HelperReference } from '../../project/records/index.js';
 import { groupBy } from '../../support/groups.js';
-import { exactKeysFirst, mayBeSameKey } from './keys.js';
+import { exactKeysFirst, isRereadKey } from './keys.js';
 
 export interface Caller {
   readonly file: string;
@@ -20,7 +20,7 @@ export const isInSameFunction = ({ file, within }: Caller, call: HelperReference
   file === call.path && within === call.within;
 
 export const mayBeRecordOf = (caller: Caller, call: HelperReference): boolean =>
-  isInSameFunction(caller, call) && mayBeSameKey(caller.key, call.keyPattern);
+  isInSameFunction(caller, call) && isRereadKey(caller.key, call.keyPattern);
 
 const isRecordOf = (caller: Caller, call: HelperReference): boolean =>
   isInSameFunction(caller, call) && caller.key === call.keyPattern;

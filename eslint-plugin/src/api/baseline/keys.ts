@@ -8,7 +8,8 @@ type Pattern = string | null;
 export const isVaguerKey = (a: Pattern, b: Pattern): boolean =>
   a !== b && b !== null && (a === null || matchesGlob(a, b));
 
-export const mayBeSameKey = (a: Pattern, b: Pattern): boolean =>
+/** True if one pattern only fills holes of the other. Keys that merely overlap, as `compareKeys` allows, are different code. */
+export const isRereadKey = (a: Pattern, b: Pattern): boolean =>
   a === b || isVaguerKey(a, b) || isVaguerKey(b, a);
 
 const countKnown = (key: Pattern | undefined): number => key?.replaceAll('*', '').length ?? 0;

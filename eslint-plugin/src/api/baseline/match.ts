@@ -10,14 +10,14 @@ import {
   type QuotedFinding,
 } from './candidates.js';
 import type { Entry, LockName } from './format.js';
-import { exactKeysFirst, mayBeSameKey } from './keys.js';
+import { exactKeysFirst, isRereadKey } from './keys.js';
 
 /** The key survives renamed functions, so the function counts only where a key is partly unknown, or is that of one of a helper's callers. */
 function isSameLock({ key, within }: LockName, { finding, calls }: Candidate): boolean {
   if (key && finding.keyPattern)
     return (
       key === finding.keyPattern ||
-      (within === finding.within && (calls.length > 0 || mayBeSameKey(key, finding.keyPattern)))
+      (within === finding.within && (calls.length > 0 || isRereadKey(key, finding.keyPattern)))
     );
   return within === undefined || within === finding.within;
 }
@@ -28,7 +28,7 @@ function isSameCommand(entry: Entry, { finding, calls, keyText }: Candidate): bo
   if (keyText === undefined || !isSamePlace || (entry.messageId ?? finding.messageId) !== finding.messageId)
     return false;
   return (
-    (!!entry.key && !!finding.keyPattern && mayBeSameKey(entry.key, finding.keyPattern)) ||
+    (!!entry.key && !!finding.keyPattern && isRereadKey(entry.key, finding.keyPattern)) ||
     (entry.expression ?? entry.code).includes(normalize(keyText))
   );
 }

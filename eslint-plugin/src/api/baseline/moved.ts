@@ -13,7 +13,7 @@ import {
 } from './candidates.js';
 import type { Entry } from './format.js';
 import type { FormerReport } from './former-reports.js';
-import { exactKeysFirst, mayBeSameKey } from './keys.js';
+import { exactKeysFirst, isRereadKey } from './keys.js';
 
 export const mayStandFor = ({ rule, references }: Entry, finding: Pick<BareFinding, 'rule'>): boolean =>
   !references && rule === finding.rule;
@@ -85,7 +85,7 @@ const isRecordOf = (entry: Entry, report: FormerReport): boolean =>
   (entry.messageId ?? report.messageId) === report.messageId && isInFunction(entry, report);
 
 const mayHaveKey = ({ key = null }: Entry, { calls }: CallerLock): boolean =>
-  calls.some(({ keyPattern }) => mayBeSameKey(key, keyPattern));
+  calls.some(({ keyPattern }) => isRereadKey(key, keyPattern));
 
 const isAtReport = (entry: Entry, lock: CallerLock): boolean =>
   mayHaveKey(entry, lock) && lock.reports.some((report) => isRecordOf(entry, report));
