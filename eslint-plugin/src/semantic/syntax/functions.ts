@@ -130,7 +130,8 @@ export function isErrorHandled(call: Node): boolean {
   );
 }
 
-export const isInCleanup = (node: Node): boolean =>
+/** True in the `catch` or `finally` of a `try` statement. Whether a release there rolls back is the engine's question. */
+export const isInTryHandler = (node: Node): boolean =>
   ancestorsOf(node).some((one) => one.type === 'CatchClause' || isFinallyBlock(one));
 
 /** For the `value` of `promise.then((value) => …)`, the promise. */

@@ -30,7 +30,12 @@ import { clientOf, clientsOf, hasWrongType, libraryOf } from '../../../semantic/
 import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { valuesOf, type Definition } from '../../../semantic/resolution/definitions.js';
 import { libraryOfFramework } from '../../../semantic/redis/framework-clients.js';
-import { asParameter, invocationOf, isInCleanup, isInvocation } from '../../../semantic/syntax/functions.js';
+import {
+  asParameter,
+  invocationOf,
+  isInTryHandler,
+  isInvocation,
+} from '../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { DISPATCH, PROJECT } from '../../../semantic/reach.js';
 import { referencesTo } from '../../../semantic/resolution/references.js';
@@ -308,7 +313,7 @@ export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>
   nodesIn(fn).every((node) => {
     if (node.type === 'CatchClause') return endsWithThrow(node.body);
     if (!isInvocation(node)) return node.type !== 'IfStatement' || testsForKeys(node.test);
-    return contains(call, node) || (isInCleanup(node) && isLogCall(node));
+    return contains(call, node) || (isInTryHandler(node) && isLogCall(node));
   });
 
 /** True for `keys.length` and `keys.length === 0` on a rest parameter, which the fix fills with one key. */

@@ -10,7 +10,7 @@ import { declaresOne, isLogStatement } from '../../../project/description/uses/c
 import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { isInCleanup, resultsOf } from '../../../semantic/syntax/functions.js';
+import { isInTryHandler, resultsOf } from '../../../semantic/syntax/functions.js';
 import { isNamedAsLog } from '../../../semantic/effects/logging.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import {
@@ -155,7 +155,7 @@ function returnsPresence(fn: FunctionNode | null): boolean {
   return (
     calls.every((call) => contains(call, command) || isPure(call) || isNamedAsLog(call)) &&
     resultsOf(fn).every(
-      (result) => tests.includes(result) || (isInCleanup(result) && result.type === 'Literal'),
+      (result) => tests.includes(result) || (isInTryHandler(result) && result.type === 'Literal'),
     )
   );
 }

@@ -16,7 +16,7 @@ import { listOutlines } from '../../../locks/work/index.js';
 import type { Outline } from '../../../locks/work/outline.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { runFlow } from '../../../semantic/flow/forward.js';
-import { isInCleanup, isInvocation } from '../../../semantic/syntax/functions.js';
+import { isInTryHandler, isInvocation } from '../../../semantic/syntax/functions.js';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 
@@ -53,7 +53,7 @@ export class WriteOrder {
 
   /** The order of the source is enough here: counting a write of another branch only costs a check. */
   precedesWrite({ range: [, end] }: Node): boolean {
-    return this.isFollowed || this.writes.some((write) => write.range[1] > end && !isInCleanup(write));
+    return this.isFollowed || this.writes.some((write) => write.range[1] > end && !isInTryHandler(write));
   }
 
   private isRolledBackWhole(loop: Node): boolean {

@@ -8,7 +8,12 @@ import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockpro
 import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import { mayFollow } from '../../../semantic/flow/forward.js';
-import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../semantic/syntax/functions.js';
+import {
+  activationOf,
+  chainedCall,
+  isInTryHandler,
+  isInvocation,
+} from '../../../semantic/syntax/functions.js';
 import { conditionsAround, conditionsOf, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
@@ -208,7 +213,7 @@ function isAssertedBusy(call: CallExpression): boolean {
 /** A check or delete on the way to another attempt is about the current holder, not about this request. */
 function mayPrecedeAcquire(site: Site, acquires: readonly Site[]): boolean {
   const around = ancestorsOf(site.call);
-  if (isInCleanup(site.call)) return false;
+  if (isInTryHandler(site.call)) return false;
   const last = statementsIn(statementOf(site.call)?.parent)?.at(-1);
   const leavesLoop = last?.type === 'ReturnStatement' || last?.type === 'ThrowStatement';
   return (

@@ -3,7 +3,7 @@ import { isOneValue } from 'lockproof-engine';
 import { isLoop } from 'lockproof-engine/syntax';
 import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
 import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, asParameter, isInCleanup } from '../../../semantic/syntax/functions.js';
+import { activationOf, asParameter, isInTryHandler } from '../../../semantic/syntax/functions.js';
 import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
 import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../semantic/redis/optional-token.js';
 import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
@@ -67,7 +67,7 @@ function receivesHandle({ call }: Site, acquire: Site): boolean {
   const operand = call.arguments.length === 0 ? calledOn(call) : call.arguments[0];
   const reads = readsOfReply(acquire.call);
   // Outside the clean-up, a key from the result may be that of a refusal, whose holder is to be evicted.
-  return !!operand && (reads.includes(operand) || (isInCleanup(call) && holdsReply(operand, reads)));
+  return !!operand && (reads.includes(operand) || (isInTryHandler(call) && holdsReply(operand, reads)));
 }
 
 const MAX_ALIASES = 4;

@@ -9,7 +9,7 @@ import {
   stringValue,
   unwrap,
 } from '../../../../semantic/syntax/ast.js';
-import { isInCleanup } from '../../../../semantic/syntax/functions.js';
+import { isInTryHandler } from '../../../../semantic/syntax/functions.js';
 import { holderOf } from '../../../../semantic/flow/reply-uses.js';
 import { commandAt, hasNodeOfType, nodesIn } from '../../../../semantic/sources.js';
 import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.js';
@@ -46,7 +46,7 @@ export function matchClaims(
 ): Claims | Denial | KeptClaim | null {
   const [fn, statement] = [functionOf(call), findAwaitingStatement(call)];
   if (!fn || !statement) return null;
-  const isHelper = !isInCleanup(call) && onlySends(fn, call);
+  const isHelper = !isInTryHandler(call) && onlySends(fn, call);
   // Within a request, a log changes only where the fix's own warning would contradict it.
   if (!isHelper && yields !== 'unlogged') return null;
   const following = upToExit(statementsAfter(statement));

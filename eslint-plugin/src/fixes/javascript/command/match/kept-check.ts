@@ -4,7 +4,7 @@ import { isLogStatement } from '../../../../project/description/uses/check-branc
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionOf } from '../../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
-import { isInCleanup } from '../../../../semantic/syntax/functions.js';
+import { isInTryHandler } from '../../../../semantic/syntax/functions.js';
 import { conditionsAround, isDropped } from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn, nodesOfType, sourceOf } from '../../../../semantic/sources.js';
 import {
@@ -36,7 +36,7 @@ export function matchKeptCheck(
   { call, role }: JavaScriptUse,
   read: CallExpression,
 ): JoinedCheck | Refusal | null {
-  if (!isDropped(call) || isInCleanup(call)) return null;
+  if (!isDropped(call) || isInTryHandler(call)) return null;
   const [condition, isPositive = false] =
     conditionsAround(call).find(([test]) => dependsOn(test, read)) ?? [];
   const branch = condition?.parent;

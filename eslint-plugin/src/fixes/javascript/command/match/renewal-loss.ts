@@ -5,7 +5,7 @@ import { replyNode } from '../../../../semantic/redis/commands.js';
 import {
   activationOf,
   isErrorHandled,
-  isInCleanup,
+  isInTryHandler,
   resultsOf,
 } from '../../../../semantic/syntax/functions.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
@@ -53,14 +53,14 @@ export function matchRenewalLoss(site: Site, isConditional: boolean): RenewalLos
 
 /** An error may stand for a lost lease only if work follows, and the request awaits the renewal or checks a timer's flag. */
 function mayFailWork({ call, partners }: Site): boolean {
-  if (isInCleanup(call) || !isDropped(call) || partners.length === 0) return false;
+  if (isInTryHandler(call) || !isDropped(call) || partners.length === 0) return false;
   if (partners.some((acquire) => mayThrowUnhandled(functionOf(acquire.call)?.body ?? acquire.call)))
     return false;
   // After an early release the timer's renewal fails too, although no work needs the lock any more.
   if (isOnTimer(call))
     return partners
       .flatMap((acquire) => acquire.partners)
-      .every((other) => other.use.role !== 'release' || isInCleanup(other.call));
+      .every((other) => other.use.role !== 'release' || isInTryHandler(other.call));
   return precedesWork(call) && partners.some((acquire) => functionOf(call) === activationOf(acquire.call));
 }
 
@@ -97,7 +97,7 @@ function isOnlyAwaitedByWork(fn: FunctionNode): boolean {
         replyNode(call).parent?.type === 'ExpressionStatement' &&
         precedesWork(call) &&
         isInTryOfOwnFunction(call) &&
-        ![isOnTimer, isInCleanup, isErrorHandled, mayRejectUnhandled].some((test) => test(call)),
+        ![isOnTimer, isInTryHandler, isErrorHandled, mayRejectUnhandled].some((test) => test(call)),
     )
   );
 }

@@ -10,7 +10,7 @@ import {
   isCallOf,
   parentOf,
 } from '../../../../semantic/syntax/ast.js';
-import { asParameter, invocationOf, isInCleanup } from '../../../../semantic/syntax/functions.js';
+import { asParameter, invocationOf, isInTryHandler } from '../../../../semantic/syntax/functions.js';
 import { referencesTo } from '../../../../semantic/resolution/references.js';
 import { conditionsAround } from '../../../../semantic/flow/reply-uses.js';
 import { statementOf } from '../../../../semantic/syntax/statements.js';
@@ -74,7 +74,7 @@ function isHandedToWork(release: Node): boolean {
   const isPassedToParameter = ({ parent }: Node): boolean =>
     parent?.type === 'CallExpression' && !!asParameter(parent.callee);
   const runsAtEnd = (sender: Node): boolean =>
-    (!!invocationOf(sender) && isInCleanup(sender)) ||
+    (!!invocationOf(sender) && isInTryHandler(sender)) ||
     [sender, ...functionsAround(sender)].some(({ parent }) => isCallOf(parent, ['finally']));
   return senders.some(isPassedToParameter) && senders.some(runsAtEnd);
 }

@@ -8,7 +8,7 @@ import {
   propertyName,
 } from 'lockproof-engine/syntax';
 import { functionOf, functionsAround, isCallOf } from '../../../../semantic/syntax/ast.js';
-import { isInCleanup, resultsOf } from '../../../../semantic/syntax/functions.js';
+import { isInTryHandler, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isTypeScript, nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { firstCommonStatement, statementsIn } from '../../../../semantic/syntax/statements.js';
@@ -53,7 +53,7 @@ const isWait = ({ type }: Node): boolean => type === 'AwaitExpression';
 /** True if more work than clean-up may follow a node within a block or function. */
 const waitsAfter = (node: Node, scope: Node): boolean =>
   ancestorsOf(node).some((one) => isLoop(one) && contains(scope, one)) ||
-  nodesIn(scope).some((one) => isWait(one) && one.range[0] >= node.range[1] && !isInCleanup(one));
+  nodesIn(scope).some((one) => isWait(one) && one.range[0] >= node.range[1] && !isInTryHandler(one));
 
 function matchFailureAfterWork(renewal: Node): WorkFailure | null {
   const work = findWorkBesideTimer(renewal);
