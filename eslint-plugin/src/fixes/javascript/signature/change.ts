@@ -1,6 +1,7 @@
 /** Checks a new required parameter, which a function's old callers would not survive. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
+import { handlesFailure } from 'lockproof-engine';
 import {
   familyOf,
   isInApplication,
@@ -196,9 +197,7 @@ const isHidden = ({ parent }: FunctionNode): boolean =>
 
 /** False if the project calls a method at most to undo a failure of its own object. It is then there for other callers. */
 const hasOwnRequests = (fn: FunctionNode, calls: readonly CallExpression[]): boolean =>
-  calls.some(
-    (call) => classOf(call) !== classOf(fn) || ancestorsOf(call).every(({ type }) => type !== 'CatchClause'),
-  );
+  calls.some((call) => classOf(call) !== classOf(fn) || !handlesFailure([call], []));
 
 /** A place through which code that no search by name finds may call the function. */
 function findOutsideCaller(fn: FunctionNode): Node | null {
