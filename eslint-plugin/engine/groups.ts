@@ -1,10 +1,7 @@
 /** As `Map.groupBy`, which Node 20 lacks. */
 export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, [T, ...T[]]> {
   const groups = new Map<K, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (!groups.get(key)?.push(item)) groups.set(key, [item]);
-  }
+  for (const item of items) addTo(groups, keyOf(item), item);
   return groups;
 }
 
@@ -13,3 +10,34 @@ export function countOccurrences<Thing>(ids: readonly Thing[]): Map<Thing, numbe
   for (const id of ids) times.set(id, (times.get(id) ?? 0) + 1);
   return times;
 }
+
+/** Adds an item to the group of a key. */
+export function addTo<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
+  const group = groups.get(key);
+  if (group) group.push(item);
+  else groups.set(key, [item]);
+}
+
+/** A Map or a WeakMap. */
+interface Table<K, V> {
+  get: (key: K) => V | undefined;
+  set: (key: K, value: V) => unknown;
+}
+
+/** `Map.prototype.getOrInsertComputed`, which Node 20 lacks. */
+export function getOrInsert<K, V>(map: Table<K, V>, key: K, create: () => NoInfer<V>): V {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = create()));
+  return value;
+}
+
+/** The starts and all that a relation leads to from them, nearest first. */
+export function closureOf<T>(starts: Iterable<T>, neighboursOf: (item: T) => Iterable<T>): T[] {
+  const found = new Set(starts);
+  for (const item of found) for (const neighbour of neighboursOf(item)) found.add(neighbour);
+  return [...found];
+}
+
+/** Keeps the first item of each key. */
+export const distinct = <T>(items: Iterable<T>, keyOf: (item: T) => unknown): T[] =>
+  [...groupBy(items, keyOf).values()].map(([first]) => first);

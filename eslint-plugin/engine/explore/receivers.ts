@@ -2,6 +2,7 @@
  * Chooses the object behind a receiver that a run knows nothing about, such as an injected service. The host says what it may be; of
  * those, the ones that may acquire a lock are run. The choice among several is a branch of the run, which exploration flips.
  */
+import { getOrInsert } from '../groups.js';
 import type { Files, SourceFile } from '../interpreter/files.js';
 import type { Module } from '../interpreter/module.js';
 import { unknown, type Value } from '../interpreter/values.js';
@@ -35,12 +36,10 @@ export class Receivers {
 
   /** @param isImported the run knows that the value comes from a module, so no importer of the file provides it */
   find(file: Module, expression: Node, method: string, isImported: boolean): Receiver | null {
-    let candidates = this.known.get(expression);
-    if (!candidates) {
-      candidates = this.resolve(file, expression, method);
-      if (candidates.length === 0 && !isImported) candidates = this.findProvided(file, expression, method);
-      this.known.set(expression, candidates);
-    }
+    const candidates = getOrInsert(this.known, expression, () => {
+      const resolved = this.resolve(file, expression, method);
+      return resolved.length === 0 && !isImported ? this.findProvided(file, expression, method) : resolved;
+    });
     const chosen = candidates.slice(0, -1).find((one) => file.run.decide(choiceOf(one), true, expression));
     return chosen ?? candidates.at(-1) ?? null;
   }

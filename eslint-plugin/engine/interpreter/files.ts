@@ -1,4 +1,5 @@
 /** Caches resolved imports and immutable exports across the runs of one analysis. */
+import { getOrInsert } from '../groups.js';
 import type { Program } from '../syntax.js';
 import type { Value } from './values.js';
 
@@ -61,9 +62,7 @@ export class Files {
   /** The specifiers of a file's `export *` that may supply a name. */
   findStars(path: string, stars: readonly string[], name: string): readonly string[] {
     const id = `${path} ${name}`;
-    let found = this.stars.get(id);
-    if (!found) this.stars.set(id, (found = stars.filter((source) => this.mayExport(path, source, name))));
-    return found;
+    return getOrInsert(this.stars, id, () => stars.filter((source) => this.mayExport(path, source, name)));
   }
 
   importersOf(source: string): readonly string[] {

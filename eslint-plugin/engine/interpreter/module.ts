@@ -1,4 +1,5 @@
 /** A file in one run. Its top-level bindings are evaluated on first read. */
+import { getOrInsert } from '../groups.js';
 import { boundNames, type Node, type Program, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import { exportLazily } from './common-exports.js';
@@ -108,14 +109,9 @@ export class Module {
 
   /** Evaluates a top-level expression once per run. */
   evaluate(node: Node): Value {
-    let value = this.evaluated.get(node);
-    if (!value) {
-      value = this.run.whileLoading(() =>
-        this.whileUnfinished(() => finish(this.run, evaluate(node, this.scope))),
-      );
-      this.evaluated.set(node, value);
-    }
-    return value;
+    return getOrInsert(this.evaluated, node, () =>
+      this.run.whileLoading(() => this.whileUnfinished(() => finish(this.run, evaluate(node, this.scope)))),
+    );
   }
 
   /** Imports a name, or the namespace for `*`. It is unknown if the module is not loaded. */

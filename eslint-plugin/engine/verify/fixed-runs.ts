@@ -8,6 +8,7 @@ import { replayPlans } from '../explore/index.js';
 import { listUnreached } from '../explore/path.js';
 import { withoutFaults, type Plan } from '../explore/plan.js';
 import type { AnalysisContext, Host, Trace } from '../explore/trace.js';
+import { getOrInsert } from '../groups.js';
 import { defectsWith, type Defect } from '../knowledge/defects.js';
 import { hasEffect } from '../lock/uses.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
@@ -92,13 +93,10 @@ export class FixedRuns {
     const pattern = finding?.keyState.pattern ?? null;
     const skips = new Set<Defect>(defectsWith('followUp').filter((other) => other !== finding?.defect));
     const id = [pattern, ...skips].join();
-    let result = this.rechecks.get(id);
-    if (!result) {
+    return getOrInsert(this.rechecks, id, () => {
       const checked = this.checkAgain(this.selectPaths(pattern), skips);
-      result = { ...checked, findings: checked.findings.filter((one) => !skips.has(one.defect)) };
-      this.rechecks.set(id, result);
-    }
-    return result;
+      return { ...checked, findings: checked.findings.filter((one) => !skips.has(one.defect)) };
+    });
   }
 
   /** @param context that of the original program checks the paths as they were before the fix */

@@ -1,5 +1,6 @@
 /** Recognises a request that leaves the release of its lock to other code. */
 import type { Trace } from '../../explore/trace.js';
+import { closureOf } from '../../groups.js';
 import { listCaptured } from '../../interpreter/calls.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { isNullish, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
@@ -38,12 +39,8 @@ export const carriesLock = (given: Value, { value }: KeyState, { run }: Trace): 
 export function isKeptInProcess({ value }: KeyState, { run }: Trace): boolean {
   const token = listRandomParts(value).map(({ id }) => id);
   const variables = [...run.modules.values()].flatMap(({ scope }) => [...scope.names.values()]);
-  const reached = new Set([...variables, ...run.services.values(), ...run.expandos.values()]);
-  for (const part of reached) {
-    if (token.includes(part.id)) return true;
-    for (const inner of listReferents(part)) reached.add(inner);
-  }
-  return false;
+  const roots = [...variables, ...run.services.values(), ...run.expandos.values()];
+  return closureOf(roots, listReferents).some(({ id }) => token.includes(id));
 }
 
 function listReferents(value: Value): Iterable<Value> {

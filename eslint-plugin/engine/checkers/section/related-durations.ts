@@ -1,4 +1,5 @@
 /** Tells `ttl - 500`, which its author has fitted to `ttl`, from `5 * SECOND`, which only shares its unit with `30 * SECOND`. */
+import { closureOf } from '../../groups.js';
 import { operandsOf } from '../../interpreter/folded-numbers.js';
 import { unwrapTemplate, type Value } from '../../interpreter/values.js';
 import { amountOf } from '../ends/ttl-arguments.js';
@@ -16,9 +17,8 @@ function takesAmountFrom(duration: Value, other: Value): boolean {
 
 /** Two literals may be equal by chance, so a constant is identified by its object. */
 function listSources(duration: Value, follow: typeof operandsOf): (Value | string)[] {
-  const found = new Set([unwrapTemplate(duration)]);
-  for (const value of found) for (const operand of follow(value)) found.add(operand);
-  return Array.from(found, (value) => (value.kind === 'constant' ? value : value.id));
+  const found = closureOf([unwrapTemplate(duration)], follow);
+  return found.map((value) => (value.kind === 'constant' ? value : value.id));
 }
 
 function omitUnit(value: Value): readonly Value[] {
