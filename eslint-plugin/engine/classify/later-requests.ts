@@ -1,5 +1,5 @@
 /** Finds the requests that come to a key after the one that has acquired it, and runs each as the key's owner. */
-import { callStack, enclosingHandler, entryCallOf } from '../explore/call-stack.js';
+import { callStack, enclosingHandler, entryCallOf, isSharedTask } from '../explore/call-stack.js';
 import { execute } from '../explore/execute.js';
 import { callerNames } from '../explore/names.js';
 import { flipBranch } from '../explore/plan.js';
@@ -130,9 +130,7 @@ const isInSameHandler = (a: Command, b: Command): boolean => enclosingHandler(a)
 
 /** True for a command of the acquiring request itself, or of a timer that it has started. */
 const isStartedWith = (command: Command, acquire: Command): boolean =>
-  isInSameHandler(command, acquire) ||
-  (command.activation.background &&
-    callStack(command).some((call) => call.fn && callStack(acquire).includes(call)));
+  isInSameHandler(command, acquire) || (command.activation.background && !isSharedTask(command, acquire));
 
 /**
  * Finds a script that is meant as the request's release, and changes nothing. One such as `isOwner` only reads too, but its answer is

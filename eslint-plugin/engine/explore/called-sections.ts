@@ -5,18 +5,16 @@ import { queriesOf, someInput } from '../models/databases/queries.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { callStack } from './call-stack.js';
+import { actsOn } from './commands.js';
 import { isLockCandidate } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { listCommandsAfterAcquire } from './trace-queries.js';
 import type { Trace } from './trace.js';
 
-const deletes = ({ effects }: Command, held: KeyState): boolean =>
-  effects.some(({ kind, keyState }) => kind === 'delete' && keyState === held);
-
 /** The innermost call of a critical section that sends every command on a key, its release among them. */
 export function findSectionCall(trace: Trace, keyState: KeyState): Activation | undefined {
   const commands = listCommandsAfterAcquire(trace, keyState);
-  if (!commands.some((command) => deletes(command, keyState))) return undefined;
+  if (!commands.some((command) => actsOn(command, keyState, 'delete'))) return undefined;
   return callStack(keyState.acquire).find(
     (call) => isSection(call) && commands.every((command) => callStack(command).includes(call)),
   );
@@ -61,7 +59,7 @@ export function isSectionOfOtherFile(trace: Trace, keyState: KeyState): boolean 
     !given.some(isCode) &&
     ![...given, ...leavesOf(call.self)].some(isInKey) &&
     commands.every((command) => listForeignCalls(command).includes(call)) &&
-    (trace.run.isTruncated || commands.some((command) => deletes(command, keyState)))
+    (trace.run.isTruncated || commands.some((command) => actsOn(command, keyState, 'delete')))
   );
 }
 

@@ -48,8 +48,8 @@ export const shareKey = (command: Command, { effects }: Command, ...kinds: Effec
   effects.some(({ key }) => namesKey(command, { symbolicKey: symbolicKeyOf(key) }, ...kinds));
 
 /** True if a command creates or finds this very acquisition of a key. */
-export const actsOn = ({ effects }: Command, held: KeyState): boolean =>
-  effects.some(({ keyState }) => keyState === held);
+export const actsOn = (command: Command, held: KeyState, ...kinds: EffectKind[]): boolean =>
+  effectsOf(command, kinds).some(({ keyState }) => keyState === held);
 
 export const meetsCompetitor = ({ effects }: Command): boolean =>
   effects.some(({ holder }) => holder === 'B');

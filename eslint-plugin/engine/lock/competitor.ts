@@ -1,5 +1,5 @@
 /** What request A does to a key that B holds. */
-import { shareKey, wasRefused } from '../explore/commands.js';
+import { meetsCompetitor, shareKey, wasRefused } from '../explore/commands.js';
 import { findForceTest, wordsOf } from '../explore/names.js';
 import { commandsOfStep } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
@@ -46,5 +46,5 @@ export const earlierRefusedRelease = (
       other.number < command.number &&
       uses.some((use) => use.command.site === other.site && hasEffect(use, 'delete')) &&
       wasRefused(other) &&
-      other.effects.some(({ holder }) => holder === 'B'),
+      meetsCompetitor(other),
   ) ?? null;

@@ -1,6 +1,6 @@
 /** Which commands acquire, renew and release a key. */
 import { entryOf } from '../explore/call-stack.js';
-import { comparesToken, creationKind, initialValue, valueArgument } from '../explore/commands.js';
+import { actsOn, comparesToken, creationKind, initialValue, valueArgument } from '../explore/commands.js';
 import { listCommandsAfterAcquire } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf } from '../interpreter/values.js';
@@ -33,10 +33,7 @@ export function recordsResult({ command, effect }: KeyUse, keyState: KeyState, t
     return false;
   const claim = leavesOf(initialValue(keyState)).filter(({ kind }) => kind === 'fresh');
   const isDeletedLater = trace.commands.some(
-    (other) =>
-      other.number > command.number &&
-      !comparesToken(other) &&
-      other.effects.some((each) => each.kind === 'delete' && each.keyState === keyState),
+    (other) => other.number > command.number && !comparesToken(other) && actsOn(other, keyState, 'delete'),
   );
   return (
     !isDeletedLater &&
