@@ -19,7 +19,7 @@ import {
   spanOf,
   trySearch,
 } from '../../semantic/sources.js';
-import { classOf, functionOf } from '../../semantic/syntax/ast.js';
+import { classOf, functionOf, isOfThis } from '../../semantic/syntax/ast.js';
 import { invocationOf, isInvocation } from '../../semantic/syntax/functions.js';
 import { calledAs } from '../../semantic/syntax/place.js';
 import { supertypesOf } from '../../semantic/types/contracts.js';
@@ -156,7 +156,7 @@ const callsOnThis = defineScan('calls on this', (type: Node) =>
   groupBy<string | null, CallExpression>(
     nodesIn(type)
       .filter((node) => node.type === 'CallExpression')
-      .filter(({ callee }) => callee.type === 'MemberExpression' && callee.object.type === 'ThisExpression'),
+      .filter(({ callee }) => isOfThis(callee)),
     calledName,
   ),
 );

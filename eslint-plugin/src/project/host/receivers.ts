@@ -4,9 +4,9 @@ import { isLibrary, type Lineage, type Owner, type ReceiverHost } from 'lockproo
 import { propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
+import { declaredProperty } from '../../semantic/resolution/members.js';
 import { isClass, membersOf } from '../../semantic/syntax/ast.js';
 import { supertypesOf } from '../../semantic/types/contracts.js';
-import { refine } from '../../semantic/types/declared-types.js';
 import { select, valuesOf, type Definition } from '../../semantic/resolution/definitions.js';
 import { areDifferentKeys } from '../../semantic/strings/passed-keys.js';
 import { FILE, IMPLEMENTERS, RECEIVERS, type Reach } from '../../semantic/reach.js';
@@ -137,12 +137,7 @@ function augmentedValuesOf(receiver: Node): Definition[] {
   return searchPrograms(receiver, name, AUGMENTS)
     .flatMap((program) => nodesOfType(program, 'TSModuleDeclaration'))
     .filter((node) => node.declare)
-    .flatMap(nodesIn)
-    .flatMap((node) =>
-      node.type === 'TSPropertySignature' && propertyName(node) === name
-        ? refine([], node.typeAnnotation, RECEIVERS)
-        : [],
-    );
+    .flatMap((node) => declaredProperty(nodesIn(node), name, RECEIVERS));
 }
 
 const AUGMENTS = matching(/declare (?:module|global)\b/);

@@ -109,7 +109,7 @@ function lookUp(object: Definition, name: string, reach: Reach): readonly Defini
     case 'TSInterfaceBody':
       return interfaceMember(node.parent, name, reach);
     case 'TSTypeLiteral':
-      return declaredProperty(node, name, reach);
+      return declaredProperty(membersOf(node), name, reach);
     default:
       return [];
   }
@@ -129,7 +129,10 @@ function interfaceMember(
   name: string,
   reach: Reach,
 ): readonly Definition[] {
-  const own = [...declaredProperty(contract, name, reach), ...implementedMethod(contract, name, reach)];
+  const own = [
+    ...declaredProperty(membersOf(contract), name, reach),
+    ...implementedMethod(contract, name, reach),
+  ];
   if (own.length > 0 || listSignatures(contract, name).length > 0) return own;
   // An inherited method has other implementations than those of its base.
   const bases = contract.extends.flatMap(({ expression }) =>
@@ -138,8 +141,8 @@ function interfaceMember(
   return select(bases, name, reach).filter(({ kind }) => kind === 'instance' || kind === 'shape');
 }
 
-const declaredProperty = (type: Node, name: string, reach: Reach): Definition[] =>
-  membersOf(type).flatMap((member) =>
+export const declaredProperty = (members: readonly Node[], name: string, reach: Reach): Definition[] =>
+  members.flatMap((member) =>
     member.type === 'TSPropertySignature' && propertyName(member) === name
       ? refine([], member.typeAnnotation, reach)
       : [],
