@@ -3,10 +3,10 @@ import { isExcluded, isLock, sitesOf, type ClassifiedKey } from '../../classify/
 import { creationKind } from '../../explore/commands.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
+import { distinct } from '../../groups.js';
 import { mutationsOf } from '../../lock/key-on-path.js';
 import { hasEffect } from '../../lock/uses.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
-import type { Node } from '../../syntax.js';
 import { timeToLive } from '../ends/time-to-live.js';
 import type { LifeOf } from '../lifetime/index.js';
 import type { AnalysisResult, FileSummary, LockOnPath } from './findings.js';
@@ -73,14 +73,9 @@ export function summarizeFile(
   };
 }
 
-function uniqueBySite(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
-  const bySite = new Map<Node, ClassifiedKey>();
-  for (const key of keys) {
-    const { acquire, pattern } = key.keyState;
+const uniqueBySite = (keys: readonly ClassifiedKey[]): ClassifiedKey[] =>
+  distinct(keys, ({ keyState: { acquire, key, pattern } }) => {
     // The callers of another file's helper each name their own key.
     const isOfCaller = localSite(acquire) !== acquire.site && isSpecificPattern(pattern);
-    const site = isOfCaller ? localSite(acquire) : blameSite(acquire, key.keyState.key);
-    if (!bySite.has(site)) bySite.set(site, key);
-  }
-  return [...bySite.values()];
-}
+    return isOfCaller ? localSite(acquire) : blameSite(acquire, key);
+  });
