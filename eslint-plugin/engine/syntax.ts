@@ -253,6 +253,11 @@ export const endsWithThrow = (statement: Node): boolean =>
 /** The statements of a block, or a single one that stands in its place. */
 export const statementsOf = (node: Node): Node[] => (node.type === 'BlockStatement' ? node.body : [node]);
 
+export function declaratorsOf(statement: Node): TSESTree.VariableDeclarator[] {
+  const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
+  return declaration?.type === 'VariableDeclaration' ? declaration.declarations : [];
+}
+
 /** The text of a literal, or of a fixed part of a template; empty for any other node. */
 export const literalTextOf = (node: Node): string =>
   node.type === 'TemplateElement' ? node.value.raw : node.type === 'Literal' ? String(node.value) : '';

@@ -2,7 +2,15 @@
 import { identifiersIn } from '../../interpreter/facts.js';
 import { mayAcquireInLua } from '../../knowledge/commands.js';
 import { once } from '../../memoize.js';
-import { ancestorsOf, childrenOf, isFunction, propertyName, type Node, type TSESTree } from '../../syntax.js';
+import {
+  ancestorsOf,
+  childrenOf,
+  isFunction,
+  literalTextOf,
+  propertyName,
+  type Node,
+  type TSESTree,
+} from '../../syntax.js';
 import type { CallGraph } from './call-graph.js';
 import { importsOf } from './module-bindings.js';
 import { mentionsNx } from './roles.js';
@@ -61,9 +69,8 @@ const initialisersOf = once(({ body }: Scope): ReadonlyMap<string, readonly Node
 });
 
 function hasAcquiringScript(node: Node): boolean {
-  const text =
-    node.type === 'TemplateElement' ? node.value.raw : node.type === 'Literal' ? String(node.value) : null;
-  if (text === null) return !isFunction(node) && childrenOf(node).some(hasAcquiringScript);
+  const text = literalTextOf(node);
+  if (text === '') return !isFunction(node) && childrenOf(node).some(hasAcquiringScript);
   const words = text.toLowerCase().split(/\W/);
   return words.includes('setnx') || (words.includes('set') && words.includes('nx')) || mayAcquireInLua(text);
 }

@@ -2,7 +2,7 @@
 import { identifiersIn } from '../../interpreter/facts.js';
 import { isLibrary } from '../../knowledge/libraries.js';
 import { once } from '../../memoize.js';
-import { boundNames, unwrapExpression, type Node, type Program } from '../../syntax.js';
+import { boundNames, declaratorsOf, unwrapExpression, type Node, type Program } from '../../syntax.js';
 import { isClientPackage } from '../../knowledge/clients.js';
 
 /** Instances of lock libraries are shared in the same way as clients. */
@@ -55,9 +55,7 @@ function findClientBindings({ body }: Program): ClientBindings {
   for (const statement of body) {
     if (statement.type === 'ImportDeclaration' && isClientSource(statement.source.value))
       for (const { local } of statement.specifiers) imported.add(local.name);
-    const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-    if (node?.type !== 'VariableDeclaration') continue;
-    for (const { id, init } of node.declarations) {
+    for (const { id, init } of declaratorsOf(statement)) {
       const root = init ? rootNameOf(init) : '';
       const names = isClientSource(root) ? imported : created;
       if (isClientSource(root) || imported.has(root)) for (const each of boundNames(id)) names.add(each);

@@ -1,11 +1,10 @@
 /** The time after which a serverless platform ends a route. It bounds the work under a lock, but does not measure it. */
-import { boundNames } from 'lockproof-engine/syntax';
+import { boundNames, declaratorsOf } from 'lockproof-engine/syntax';
 import type { Node, Program } from '../../support/types.js';
 import { configuredMaxDuration } from '../../workspace/vercel.js';
 import { propertyValue } from '../syntax/ast.js';
 import { fileOf } from '../sources.js';
 import { resolve } from '../resolution/values.js';
-import { declaratorsOf } from '../syntax/statements.js';
 
 /** Reads `export const maxDuration`, `export const config = { maxDuration }`, or else `vercel.json`. Null if there is no limit. */
 export function maxDurationMsOf(program: Program): number | null {

@@ -65,11 +65,6 @@ export const upToExit = (statements: readonly Node[]): Node[] =>
     statements.findIndex((one) => alwaysExits(one as TSESTree.Statement)) + 1 || statements.length,
   );
 
-export function declaratorsOf(statement: Node): TSESTree.VariableDeclarator[] {
-  const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-  return declaration?.type === 'VariableDeclaration' ? declaration.declarations : [];
-}
-
 /** The statement that directly follows in the same list. */
 export function nextStatement(statement: Node): Node | undefined {
   const siblings = statementsIn(statement.parent);

@@ -1,11 +1,10 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
-import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { contains, declaratorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
 import { classOf } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { listScriptConstants, shapeOfScript } from '../../../semantic/redis/script-constants.js';
 import { fileOf, nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
-import { declaratorsOf } from '../../../semantic/syntax/statements.js';
 import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
