@@ -48,3 +48,12 @@ test.each([
   const { findings } = analyzeRequest(`${ACQUIRE} ${between} ${RELEASE};`);
   expect(findings.some(({ defect }) => defect === 'uncheckedRelease')).toBe(matters);
 });
+
+test('the work on later items of a loop does not make a leak look like a kept key', () => {
+  const body = `for (const row of seat) {
+    const key = 'lock:' + row;
+    ${ACQUIRE.replace('return', 'continue')}
+    if (await book(row)) { await reject(row); ${RELEASE}; }
+  }`;
+  expect(reasonsOf(body)).toEqual(['endsSection']);
+});
