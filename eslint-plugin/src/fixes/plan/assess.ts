@@ -37,7 +37,7 @@ export const isGeneratorOutput = (text: string): boolean =>
 
 export interface Assessment {
   readonly fix: Rewrite;
-  /** True if the fix is safe, or would be but for a finding that it uncovers. No other candidate does better then. */
+  /** True if the fix is safe, or would be but for a finding that it uncovers. No other unsafe fix does better then. */
   readonly isFaithful: boolean;
 }
 

@@ -56,12 +56,15 @@ export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[]
 
 export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix; draft: Draft | null } {
   let unsafe: { fix: Rewrite; draft: Draft } | undefined;
+  let hasFaithful = false;
   const refusalsByRank: (Obstacle | undefined)[] = [];
   const { caller, fallbackCaller } = options;
   for (const [strategy, draft] of candidatesFor({ ...request, caller, fallbackCaller })) {
     if (draft instanceof Obstacle)
       publishStage('match', () => ({ strategy, reason: draft.reason, at: draft.at }));
     else if (draft) publishStage('write', () => ({ strategy, ...draft, moved: undefined }));
+    // A rewrite may add a finding by dropping a check, which a draft that only narrows the command keeps.
+    if (hasFaithful && !(isDraft(draft) && draft.onlyNarrows)) continue;
     if (unsafe && !mayImprove(request, draft, unsafe.draft)) continue;
     const result = assess(request, draft, options);
     if (result && result !== draft)
@@ -72,8 +75,11 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
       return unsafe ?? { fix: declineFix(request, result), draft: null };
     if (result instanceof Obstacle) refusalsByRank[rankRefusal(strategy, result)] ??= result;
     else if (!result || !isDraft(draft)) continue;
-    else if (result.isFaithful) return { fix: result.fix, draft };
-    else if (!unsafe || isPreferred(request, draft, unsafe.draft)) unsafe = { fix: result.fix, draft };
+    else if (result.fix.kind === 'safe') return { fix: result.fix, draft };
+    else if (!hasFaithful && (result.isFaithful || !unsafe || isPreferred(request, draft, unsafe.draft))) {
+      unsafe = { fix: result.fix, draft };
+      hasFaithful = result.isFaithful;
+    }
   }
   if (unsafe) return unsafe;
   const obstacle = refusalsByRank.find(Boolean) ?? new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
