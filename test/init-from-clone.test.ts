@@ -165,12 +165,20 @@ test.each([
 test.each([
   [{ devDependencies: { '@biomejs/biome': '2' } }, {}],
   [{ scripts: { lint: 'npx oxlint' } }, {}],
+  [{ scripts: { lint: 'jshint .' } }, {}],
+  [{ scripts: { 'test:lint': 'semistandard' } }, {}],
+  [{}, { 'api/package.json': '{"scripts":{"lint:ts":"tslint -p ."}}' }],
   [{ dependencies: { next: '15' } }, {}],
   [{}, { 'api/biome.jsonc': '{}' }],
   [{}, { 'api/eslint.config.js': '' }],
 ])('the package %j with %j gets no ESLint', (manifest, files) => {
   expect(planRoot({})).toHaveProperty('devDependencies.eslint');
   expect(planRoot(manifest, files)).not.toHaveProperty('devDependencies.eslint');
+});
+
+test('a lint script that lacks its ESLint gets one', () => {
+  const scripts = { lint: 'npm run lint:js', 'lint:js': 'eslint .' };
+  expect(planRoot({ scripts })).toHaveProperty('devDependencies.eslint');
 });
 
 test.each([

@@ -40,6 +40,8 @@ interface Case {
   readonly files?: Readonly<Record<string, string | object>>;
   /** Reports a `debugger` statement. */
   readonly lint: string;
+  /** The script that runs `lint`. One that is named `lint` tells the installer that there is a linter. */
+  readonly script?: string;
   readonly format?: string;
   readonly hasEslint: boolean;
 }
@@ -86,6 +88,7 @@ const CASES: Readonly<Record<string, Case>> = {
     manager: 'yarn',
     manifest: {},
     lint: '! grep -r debugger src',
+    script: 'test',
     hasEslint: true,
   },
 };
@@ -119,9 +122,9 @@ function init(folder: string, more = {}) {
   return shell('npm run init', project([], { 'package.json': JSON.stringify({ scripts }) }), more);
 }
 
-function create({ folder = '.', manifest, files, lint, format = 'true' }: Case): string {
+function create({ folder = '.', manifest, files, lint, script = 'lint', format = 'true' }: Case): string {
   const scripts = {
-    lint,
+    [script]: lint,
     format,
     build: 'esbuild src/pay.js --bundle --platform=node --outfile=node_modules/built.js',
   };
@@ -152,7 +155,7 @@ function create({ folder = '.', manifest, files, lint, format = 'true' }: Case):
 
 async function expectCommandsToPass(
   origin: string,
-  { manager, folder = '.', manifest }: Case,
+  { manager, folder = '.', manifest, script = 'lint' }: Case,
 ): Promise<void> {
   await shell('git add --all; git -c user.name=A -c user.email=a@example.com commit --quiet -m Step', origin);
   const consumer = project([], {});
@@ -160,13 +163,13 @@ async function expectCommandsToPass(
   const cwd = join(clone, folder);
   await run('git', ['clone', '--quiet', origin, clone]);
   await shell(INSTALLS[manager].frozen, clone);
-  await shell(`npm run lint; npm run build; npm pack --pack-destination "${consumer}"`, cwd);
+  await shell(`npm run ${script}; npm run build; npm pack --pack-destination "${consumer}"`, cwd);
   if (manifest.private === false) {
     await shell(`npm install ./shop-1.0.0.tgz; node --eval "import('shop')"`, consumer);
     expect(existsSync(join(consumer, 'node_modules/shop/vendor'))).toBe(false);
   }
   writeFileSync(join(cwd, 'src/bug.js'), 'debugger;\n');
-  await expect(shell('npm run --silent lint', cwd)).rejects.toThrow(/bug\.js[^]*debugger/i);
+  await expect(shell(`npm run --silent ${script}`, cwd)).rejects.toThrow(/bug\.js[^]*debugger/i);
   await shell(
     `rm -rf node_modules ${folder}/node_modules; ${INSTALLS[manager].production}; node ${folder}/src/pay.js`,
     clone,

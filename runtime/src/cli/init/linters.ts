@@ -52,6 +52,12 @@ function hasOtherLinter(folder: string): boolean {
   return (
     LINTING_PACKAGES.some((name) => dependencies?.[name] ?? devDependencies?.[name]) ||
     LINTER_FILES.some((name) => existsSync(join(folder, name))) ||
-    Object.values(scripts ?? {}).some((script) => LINTING_SCRIPT.test(script))
+    Object.values(scripts ?? {}).some((script) => LINTING_SCRIPT.test(script)) ||
+    lintsWithoutEslint(Object.entries(scripts ?? {}))
   );
 }
+
+/** Heuristic for the linters that no list names: `"lint": "jshint ."` runs one, and `"lint": "eslint ."` does not. */
+const lintsWithoutEslint = (scripts: readonly [name: string, command: string][]): boolean =>
+  scripts.some(([name]) => name.split(':').includes('lint')) &&
+  !scripts.some(([, command]) => /\beslint\b/.test(command));
