@@ -45,6 +45,7 @@ export {
 } from './knowledge/defects.js';
 export { isConstructedWithKey, isLibrary, replacementMethod } from './knowledge/libraries.js';
 export { isGenericName, isOwnerName } from './knowledge/vocabulary.js';
+export { listWrittenKeys, type WrittenKey } from './lock/data-keys.js';
 export * from './lock/key.js';
 export { handlesFailure, isRollback } from './lock/releases.js';
 export type { ProjectNames } from './models/index.js';

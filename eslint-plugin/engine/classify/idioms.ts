@@ -41,7 +41,13 @@ import {
 import { isPauseMarker, isSetThroughHelper } from './cooldown.js';
 import { hasOnlyDeliberateDeletes } from './deliberate-release.js';
 import type { Facts } from './facts.js';
-import { isDocument, isKeyPassedOn, isReplacedAtEnd, isReplacedByResult } from './look-alikes.js';
+import {
+  cachesAnswer,
+  isDocument,
+  isKeyPassedOn,
+  isReplacedAtEnd,
+  isReplacedByResult,
+} from './look-alikes.js';
 import { hasLockingCaller, isReadAsLock, isSetByLockFunction, releaserName } from './names.js';
 import {
   isDeletedInFinally,
@@ -77,7 +83,8 @@ export const isFlagAroundWork = (facts: Facts): boolean =>
   (facts.creation === 'acquire' ||
     (facts.creation === 'write' && readsReply(facts.keyState) && !isProbe(facts)) ||
     (facts.contended.skipsWork && !facts.contended.overwrites)) &&
-  isReleasedAfterWork(facts);
+  isReleasedAfterWork(facts) &&
+  !cachesAnswer(facts);
 
 /** A health check reads its own value back, and deletes the key whatever it finds. */
 const isProbe = (facts: Facts): boolean =>
@@ -103,7 +110,8 @@ export const ignoresContention = (facts: Facts): boolean =>
   !noticesContention(facts) && !(facts.comparesOwner && storesOwner(facts.keyState)) && !facts.names.lock;
 
 export const isCacheFill = (facts: Facts): boolean =>
-  !facts.contended.changesBehaviour && !facts.names.lock && storesCallResult(facts.keyState);
+  (!facts.contended.changesBehaviour && !facts.names.lock && storesCallResult(facts.keyState)) ||
+  cachesAnswer(facts);
 
 /** An idempotency marker, which a `catch` deletes to allow a retry. */
 export const isUndoneInCatch = (facts: Facts): boolean =>

@@ -9,6 +9,7 @@ import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import type { AnalysisContext, Trace } from '../explore/trace.js';
 import { hasLockWord } from '../knowledge/vocabulary.js';
+import { isAnyKeyOfWrapper } from '../lock/key.js';
 import { commandsOn, keyOnPath, mutationsOf, type KeyOnPath } from '../lock/key-on-path.js';
 import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
@@ -20,6 +21,7 @@ import { collectFacts } from './facts.js';
 import { isHold } from './holds.js';
 import { isOtherWriteOfScript } from './script-writes.js';
 import { classify } from './table.js';
+import { isUnacquiredData } from './unacquired.js';
 
 export interface ClassifiedKey extends KeyOnPath, Classification {}
 
@@ -133,14 +135,14 @@ function classifyReleaseOnly(
   traces: readonly Trace[],
   paired: readonly ClassifiedKey[],
 ): ClassifiedKey[] {
-  const confirmed = confirmedPatterns(paired);
+  const confirmed = confirmedPatterns(paired.filter(({ keyState }) => !isAnyKeyOfWrapper(keyState.key)));
   const excluded = new Set(paired.filter(isExcluded).map(({ keyState }) => keyState.pattern));
   const isKnownLock = (pattern: string): boolean =>
     isSpecificPattern(pattern) &&
     (confirmed.has(pattern) ||
       confirmed.has(sharedPattern(pattern) ?? '') ||
       fileWithPattern(context.crossFile?.taken, pattern) !== null);
-  return [...findPreheldKeys(traces, isKnownLock)]
+  const classified = [...findPreheldKeys(traces, isKnownLock)]
     .filter(({ keyState: { pattern } }) => confirmed.has(pattern) || !excluded.has(pattern))
     .map(({ baselineTrace, keyState }) => keyOnPath(baselineTrace, keyState, traces))
     .map((key) =>
@@ -150,6 +152,15 @@ function classifyReleaseOnly(
           key.uses.some(({ command }) => context.isConfirmedByCaller?.(command.site)),
       ),
     );
+  return classified.map((key) => rejectUnacquired(key, classified));
+}
+
+/** A test of the stored value before a delete suggests a lock, unless the key is known to hold data. */
+function rejectUnacquired(key: ClassifiedKey, all: readonly ClassifiedKey[]): ClassifiedKey {
+  const [reason] = key.evidence;
+  return reason?.name === 'ownerCompared' && isUnacquiredData(key, all)
+    ? { ...key, row: 'rejectUnacquired', verdict: 'notALock', evidence: [{ ...reason, name: 'storesData' }] }
+    : key;
 }
 
 function classifyAcquireOnly(

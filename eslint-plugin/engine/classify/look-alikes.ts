@@ -5,6 +5,7 @@ import { comparesToken, creationKind, initialValue, readsKey, valueArgument } fr
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import { callerNames, isCalledLockKey, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
+import { flipBranch } from '../explore/plan.js';
 import { settledResult } from '../explore/reply-flow.js';
 import {
   commandsOfStep,
@@ -18,6 +19,8 @@ import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, isClock, leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isLockedState, isSendName, isTimeName, isTokenName } from '../knowledge/vocabulary.js';
+import { listGuardedCalls } from '../lock/contended-run.js';
+import { isOneValue } from '../lock/key.js';
 import { replayExpiry } from '../lock/key-on-path.js';
 import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from '../lock/stored-value.js';
 import { tracesWithKey } from '../lock/trace-index.js';
@@ -210,6 +213,33 @@ export function isWrittenAfterWork({ baselineTrace, keyState }: Facts): boolean 
   return (
     !!read && works(read.eventIndex, keyState.acquire.eventIndex) && !works(keyState.acquire.eventIndex, end)
   );
+}
+
+/**
+ * True if a request that finds the key saves only the calls that decide its value, as with `set(key, (await isPaid()) ? '1' : '0')`.
+ * A lock keeps such a request from what follows the SET.
+ */
+export function cachesAnswer(facts: Facts): boolean {
+  const { baselineTrace, keyState, creation, replay } = facts;
+  const read = creation === 'write' && readBeforeAcquire(baselineTrace, keyState);
+  if (!read || !readsValue(read)) return false;
+  const { eventIndex: end } = keyState.acquire;
+  const before = baselineTrace.events.slice(read.eventIndex, end);
+  const saved = hasCall(before) ? listGuardedCalls(facts.contended) : [];
+  const isRepeated = ({ site }: TraceEvent): boolean =>
+    facts.contended.eventsIfRefused.some((other) => other.site === site);
+  if (!saved.every((call) => before.includes(call) || isRepeated(call))) return false;
+  const isAnswer = (value: Value): boolean =>
+    saved.some(({ result }) => !!result && derivesFrom(value, result));
+  const stored = initialValue(keyState);
+  if (stored.kind !== 'constant') return false;
+  return baselineTrace.run.branches
+    .filter(({ condition, eventIndex }) => eventIndex <= end && isAnswer(condition))
+    .some((branch) =>
+      replay(flipBranch(baselineTrace.plan, branch)).server.acquired.some(
+        (other) => isOneValue(other, keyState) && initialValue(other).id !== stored.id,
+      ),
+    );
 }
 
 /** A lock's value may hold a token, a host, a process id and a timestamp. */

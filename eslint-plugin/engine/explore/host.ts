@@ -28,6 +28,8 @@ export interface ProjectView extends ProjectSettings {
   /** The other application files that may use a module, and mention this name. */
   readonly usersOf?: (path: string, name: string) => readonly SourceFile[];
   readonly crossFile?: CrossFileFacts;
+  /** The patterns that this file only deletes or renews, and that the project sets as data and never acquires. */
+  readonly dataKeys?: ReadonlySet<string>;
   /** False for a language that returns errors instead of throwing them. */
   readonly throws?: boolean;
   /** True for a language whose requests run in threads. What they share is then not known. */

@@ -348,7 +348,7 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
 }
 
 /** True for `shop:${key}`, whose prefix all keys of a wrapper share. */
-function isNamespaced(key: Value): boolean {
+export function isNamespaced(key: Value): boolean {
   const last = leavesOf(key).at(-1);
   return last?.kind === 'unknown' && isParameter(last) && last.name === 'key' && !hasLockWord(patternOf(key));
 }

@@ -125,12 +125,23 @@ function parameter(pattern: Node, isFirstOfMany: boolean, scope: Scope): Value {
   const isOwn = run.loading && activation.fn?.type === 'ArrowFunctionExpression';
   // Arguments at load time are shared by all requests.
   const origin = run.loading ? 'field' : 'parameter';
+  const id = name || 'options';
+  (activation.inputNames ??= new Set()).add(id);
+  const sharedId = isInputOfRegistrar(id, activation) ? `${id} of a handler` : id;
   return activation.receive(
-    unknown(isOwn ? activation.idAt(node) : name || 'options', origin, {
+    unknown(isOwn ? activation.idAt(node) : sharedId, origin, {
       name,
       module: packageOfType(pattern, scope),
     }),
   );
+}
+
+/** If `lock(key)` registers `(key) => redis.del(key)`, that handler gets its `key` from its own caller, so the two are other values. */
+function isInputOfRegistrar(name: string, handler: Activation): boolean {
+  if (!handler.background) return false;
+  for (let call = handler.caller; call; call = call.caller)
+    if (!call.background && call.inputNames?.has(name)) return true;
+  return false;
 }
 
 function isTooDeep(caller: Activation, fn: Function): boolean {

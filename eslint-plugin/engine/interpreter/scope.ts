@@ -19,6 +19,8 @@ export class Activation {
   /** Counted by start offset, which the calls of `list.filter(…).map(…)` share. Allocated lazily, since many calls create no value. */
   private visits: Map<number, number> | null = null;
   args: readonly Value[] = [];
+  /** The names of the unknown arguments that external code has passed to it. */
+  inputNames: Set<string> | undefined;
   /** The scopes of its body and its blocks. */
   readonly scopes: Scope[] = [];
   /** Undefined until the call returns. */

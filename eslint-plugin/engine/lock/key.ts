@@ -1,4 +1,5 @@
 /** Decides whether two keys are the same, different or unknown, for the engine, the project and the fixer. */
+import { isNamespaced } from '../explore/pairs.js';
 import { matchEitherWay, matchesGlob } from '../glob.js';
 import type { Value } from '../interpreter/values.js';
 import { blankUnknowns, patternOf, sharedPattern, symbolicKeyOf } from '../models/redis/keys.js';
@@ -69,6 +70,10 @@ export const isOneValue = (a: KeyReading, b: KeyReading): boolean =>
 /** True if `compareKeys` would answer `same`. */
 export const isSameKey = (key: Value, lock: KeyReading): boolean =>
   symbolicKeyOf(key) === lock.symbolicKey || isOnePattern(patternOf(key), lock.pattern);
+
+/** True for a wrapper's `${prefix}:${key}`. Its separator is no literal part, so a command with that pattern may be on any key. */
+export const isAnyKeyOfWrapper = (key: Value): boolean =>
+  isNamespaced(key) && sharedPattern(patternOf(key)) === null;
 
 /** True if a fix has to allow for a use of the other pattern. The holes of a request's own key are ids, which have one segment. */
 export function bearsOnFix(own: string, other: string): boolean {

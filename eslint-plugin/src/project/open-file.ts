@@ -15,7 +15,7 @@ import { withHelperDefects } from './verdict/helper-defects.js';
 import { findUncheckedInSections } from './verdict/unchecked-releases.js';
 import { majorsFor } from '../workspace/packages.js';
 import type { Model, OpenFile } from './interfaces.js';
-import { findCrossFileFacts } from './host/partners.js';
+import { findCrossFileFacts, findDataKeys } from './host/partners.js';
 import { helpersReceivedBy } from './helpers/providers.js';
 import { createReceiverHost } from './host/receivers.js';
 import { findSeparatedByCallers } from './helpers/token-callers.js';
@@ -43,14 +43,19 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
   const localLocks = tracked(() => analyze(localHost()));
   const host = tracked((): Host => {
     const crossFile = findCrossFileFacts(model, file);
+    const dataKeys = findDataKeys(model, file, crossFile?.taken);
     const confirmed = findConfirmedByCallers(model, file);
     const separatedByCallers = findSeparatedByCallers(file);
     const uncheckedInSections = findUncheckedInSections(file);
-    if (!crossFile && confirmed.size + separatedByCallers.size + uncheckedInSections.size === 0)
+    if (
+      !crossFile &&
+      dataKeys.size + confirmed.size + separatedByCallers.size + uncheckedInSections.size === 0
+    )
       return localHost();
     return {
       ...localHost(),
       ...(crossFile && { crossFile }),
+      dataKeys,
       isConfirmedByCaller: (site) => confirmed.has(site),
       separatedByCallers,
       uncheckedInSections,

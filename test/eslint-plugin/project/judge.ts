@@ -52,3 +52,13 @@ export const judgeEach = (cases: Readonly<Record<string, readonly [Files, string
     expect(await judge(files)).toMatch(typeof expected === 'string' ? new RegExp(`^${expected}$`) : expected);
   });
 };
+
+/** Expects the message ids of all findings in each project, in alphabetical order. */
+export const reportsEach = (cases: Readonly<Record<string, readonly [Files, readonly string[]]>>): void => {
+  test.each(Object.entries(cases))('%s', async (_, [files, expected]) => {
+    const summaries = await Promise.all(Object.keys(files).map(setUp(files).summarize));
+    expect(summaries.flatMap(({ findings }) => findings.map(({ messageId }) => messageId)).sort()).toEqual(
+      expected,
+    );
+  });
+};

@@ -1,5 +1,5 @@
 /** Finds the files that hold the other half of a file's locks, whether or not either imports the other. */
-import type { CrossFileFacts } from 'lockproof-engine';
+import { listWrittenKeys, type CrossFileFacts, type WrittenKey } from 'lockproof-engine';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../../locks/groups.js';
@@ -70,6 +70,31 @@ function isSelfReleased(model: Model, pattern: string, from: string): boolean {
     )
   );
 }
+
+/** The patterns of a file's locks without an acquire that turn out to be data. Without any write, the acquire may lie outside the project. */
+export function findDataKeys(
+  model: Model,
+  { path, settings }: OpenFile,
+  taken: CrossFileFacts['taken'] | undefined,
+): Set<string> {
+  const isData = (pattern: string): boolean => {
+    const writes = [path, ...findKeyFiles(model, path, pattern)]
+      .filter((other) => model.files.mayContainLock(other))
+      .flatMap((other) => readWrittenKeys(model, other))
+      .filter((written) => written.pattern === pattern);
+    return writes.length > 0 && writes.every((written) => written.isData);
+  };
+  return new Set(
+    (settings.imports ? readGroups(model, path) : [])
+      .filter(({ isLock, acts }) => isLock && acts.every(({ role }) => role !== 'acquire'))
+      .flatMap(({ pattern }) => pattern ?? [])
+      .filter((pattern) => !taken?.has(pattern) && isData(pattern)),
+  );
+}
+
+const readWrittenKeys = defineQuery('written keys', (model, path: string): WrittenKey[] =>
+  attemptOr([], () => listWrittenKeys(model.open(path)?.localLocks().analysis.traces ?? [])),
+);
 
 const readHolds = defineQuery('holds', (model, path: string): Hold[] => {
   const locks = attemptOr(null, () => model.open(path)?.localLocks());

@@ -1,0 +1,129 @@
+/** A finding needs the lock's own key. Each group has look-alikes that stay silent, and a lock that is still reported. */
+import { describe } from 'vitest';
+import { reportsEach, START } from './judge.js';
+
+describe('a handler that the acquire registers', () => {
+  const connecting = (setUp: string) => ({
+    'a.js': `import { Redis } from 'ioredis';
+let client;
+function open() { const made = new Redis(); ${setUp}; return made; }
+export async function acquire(key, token) { return (await (client ??= open()).set(key, token, 'EX', 9, 'NX')) === 'OK'; }`,
+  });
+  reportsEach({
+    'a setter on the client': [connecting('made.put = (key, text) => made.setex(key, 60, text)'), []],
+    'a delete on the client': [connecting('made.forget = function (key) { return made.del(key); }'), []],
+    'a listener': [connecting("bus.on('seen', (key) => made.expire(key, 60))"), []],
+    'a listener that captures the key': [
+      {
+        'a.js': `${START}export async function acquire(key, token) {
+  if (!(await redis.set(key, token, 'EX', 9, 'NX'))) return false;
+  bus.on('progress', () => redis.expire(key, 9));
+  return true;
+}`,
+      },
+      ['blindRenew'],
+    ],
+  });
+});
+
+describe('a GET and a DEL without an acquire', () => {
+  const reader = (
+    key: string,
+    test: string,
+  ): string => `${START}export const show = (id, user) => readLockInfo(${key}, user);
+export async function readLockInfo(name, user) {
+  const info = JSON.parse(await redis.get(name));
+  if (${test}) await redis.del(name);
+}`;
+  const writer = (write: string): string => `${START}export async function moor(id, user) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set('quay:lock', token, 'EX', 9, 'NX'))) return;
+  try { await redis.set(${write}, JSON.stringify({ user }), 'EX', 60); return token; }
+  finally { if (!(await redis.eval(UNLOCK, 1, 'quay:lock', token))) console.warn('lost'); }
+}`;
+  const [OWNER, AGE] = ['info.user === user', 'Date.now() - info.since > 9000'];
+  const receipt = { 'a.js': reader('`lock:receipt:${id}`', OWNER) };
+  reportsEach({
+    'an old record': [{ 'a.js': reader('`info:${id}`', AGE) }, []],
+    'an old lock': [{ 'a.js': reader('`lock:${id}`', AGE) }, ['compareInClient']],
+    'a record that is written under a lock': [
+      { 'a.js': reader('`info:${id}`', OWNER), 'b.js': writer('`info:${id}`') },
+      [],
+    ],
+    'a key with a random name': [{ ...receipt, 'b.js': writer('`lock:receipt:${token}`') }, []],
+    'a key that a second request can write': [
+      { ...receipt, 'b.js': writer('`lock:receipt:${id}`') },
+      ['compareInClient'],
+    ],
+    'a key that the project never sets': [receipt, ['compareInClient']],
+  });
+});
+
+describe.each(['key', 'key.toLowerCase()', 'normalize(key)'])('a cache beside a lock, both on %s', (key) => {
+  const store = (release: string) => ({
+    'a.js': `${START}export function createStore(prefix) {
+  const get = (key) => redis.get(${key});
+  const put = (key, text) => redis.set(${key}, text, 'EX', 60);
+  async function remove(key) { await redis.del(${key}); }
+  async function discardEntry(key) { await redis.del(${key}); }
+  async function acquire(key) {
+    const token = crypto.randomUUID();
+    return (await redis.set(${key}, token, 'EX', 9, 'NX')) ? token : null;
+  }
+  async function release(key, token) { return (await ${release}) === 1; }
+  async function tryRelease(key, token) { return release(key, token).catch(() => false); }
+  return { get, put, remove, discardEntry, acquire, release, tryRelease };
+}`,
+  });
+  reportsEach({
+    'a right release': [store(`redis.eval(UNLOCK, 1, ${key}, token)`), []],
+    'a blind release': [store(`redis.del(${key})`), ['blindDelete']],
+  });
+});
+
+describe('a wrapper that gives all keys an unknown prefix', () => {
+  const store = (release: string) => ({
+    'a.js': `${START}const prefixed = (key) => process.env.PREFIX + ':' + key;
+export async function discardEntry(key) { await redis.del(prefixed(key)); }
+export async function acquire(key, token) { return (await redis.set(prefixed(key), token, 'EX', 9, 'NX')) === 'OK'; }
+export async function release(key, token) { return (await ${release}) === 1; }`,
+  });
+  reportsEach({
+    'a right release': [store('redis.eval(UNLOCK, 1, prefixed(key), token)'), []],
+    'a blind release': [store('redis.del(prefixed(key))'), ['blindDelete']],
+  });
+});
+
+describe('a cached answer', () => {
+  const caching = (write: string) => ({
+    'a.js': `${START}async function mustLock(id) {
+  const key = 'must-lock:' + id, cached = await redis.get(key);
+  if (cached !== null) return cached === 'y';
+  const isBig = (await db.count(id)) > 9;
+  ${write};
+  return isBig;
+}
+export async function resize(id) {
+  await db.save(id, await mustLock(id));
+  await redis.del('must-lock:' + id);
+}`,
+  });
+  reportsEach({
+    'chosen in the argument': [caching("await redis.set(key, isBig ? 'y' : 'n', 'EX', 60)"), []],
+    'chosen by a statement': [
+      caching("if (isBig) await redis.setex(key, 60, 'y'); else await redis.setex(key, 9, 'n')"),
+      [],
+    ],
+    converted: [caching("await redis.set(key, String(isBig), 'EX', 60)"), []],
+    'a flag that keeps a request from the work': [
+      {
+        'a.js': `${START}export async function resize(id) {
+  if (await redis.get('resizing')) return;
+  await redis.set('resizing', (await db.count(id)) > 9 ? 'big' : 'small', 'EX', 60);
+  try { await db.save(id); } finally { await redis.del('resizing'); }
+}`,
+      },
+      ['blindDelete', 'checkThenSet', 'fixedValue'],
+    ],
+  });
+});
