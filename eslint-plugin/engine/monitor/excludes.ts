@@ -3,6 +3,7 @@ import type { LockContext } from '../checkers/context.js';
 import { isStoppedByAccident } from '../checkers/excludes/accidental-stop.js';
 import { fallsBackAfterCacheMiss } from '../checkers/excludes/cache-fallback.js';
 import { explainWay, withGuardsFollowed } from '../checkers/excludes/contended-acquire.js';
+import { findKeepingPath } from '../checkers/excludes/giving-up.js';
 import {
   compareWithRefusal,
   isAwaitedChange,
@@ -208,10 +209,15 @@ export const refusalStopsWork: Invariant = (request) => {
   // The main path may back out before the work.
   const working = [request.main, ...request.paths].find(hasWork);
   const outcomes = judgeRefusal(working ?? request.main);
-  const other =
+  const keeping =
     !working &&
-    outcomes.some((outcome) => 'gap' in outcome && !outcome.report) &&
-    findWorkingBranch(request.main);
+    outcomes.length === 0 &&
+    findKeepingPath({ ...request.main, contended: runContended(request.main) });
+  const other = keeping
+    ? openSection(keeping)
+    : !working &&
+      outcomes.some((outcome) => 'gap' in outcome && !outcome.report) &&
+      findWorkingBranch(request.main);
   return other ? judgeRefusal(other).map((outcome) => ({ ...outcome, path: request.main })) : outcomes;
 };
 

@@ -22,6 +22,7 @@ import { followCalls } from '../section/replays.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
 import { failsOpen } from './fail-open.js';
+import { findKeepingPath } from './giving-up.js';
 import { isReentry } from './non-atomic-acquire.js';
 import { hasOpaqueTest, isCalledExternally, isMethodOfReply, isWokenExternally } from './opaque-guards.js';
 import { compareWithRefusal, listSubstitutes } from './refusal.js';
@@ -66,7 +67,7 @@ function checkRefusedRequest(lock: LockContext): void {
   const takesOver = changes.length > 0 && acquiresLater && listTestsOfHolder(lock).length > 0;
   if (takesOver) restOn('forcedChange');
   const damage = takesOver ? [] : changes;
-  const works = worksWithoutLock(lock) && !acquiresLater;
+  const works = worksWithoutLock(lock) && !acquiresLater && !findKeepingPath(lock);
   // On another path, a candidate may step down at once although it has won, and so behave as one that is refused.
   if (lock.lifetime === 'leadership' && contended.skipsWork && !works)
     lock.clear({ defect: 'uncheckedAcquire', site: blameSite(acquire, keyState.key) });

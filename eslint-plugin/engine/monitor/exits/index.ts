@@ -27,7 +27,12 @@ import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.js';
 import type { Invariant, Outcome, Request } from '../invariant.js';
 import { findFailedRelease, findMismatch } from '../releases.js';
 import { isAlwaysReleasedAfter } from './certain-release.js';
-import { contradictsAcquire, explainKeptKey, explainKeptKeyAfterFailure } from './kept-keys.js';
+import {
+  assumesEmptyId,
+  contradictsAcquire,
+  explainKeptKey,
+  explainKeptKeyAfterFailure,
+} from './kept-keys.js';
 import { localSiteOf, runExits, type ExitRun } from './run-exits.js';
 
 export const everyExitReleases: Invariant = (request) => {
@@ -75,7 +80,7 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
   // A flipped branch may have guessed the client or the token away, whereas the default path is that of a typical request.
   const isTypical = !trace.plan.branchOverrides && hasSameCalls(held.acquire, path.keyState.acquire);
   const place = statement ?? skipsRelease ?? (isTypical ? held.acquire.site : undefined);
-  if (!place || contradictsAcquire(trace, held, path)) return [];
+  if (!place || contradictsAcquire(trace, held, path) || assumesEmptyId(trace, held, place, path)) return [];
   const site = localSiteOf(place, path);
   const basis = explainKeptKey(trace, held, statement, path);
   if (basis) return [{ basis, path, site }];

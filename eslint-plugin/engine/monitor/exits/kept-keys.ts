@@ -16,7 +16,7 @@ import { listVariableParts } from '../../lock/stored-value.js';
 import { commandsWith } from '../../lock/uses.js';
 import { someInput } from '../../models/databases/queries.js';
 import type { Effect, KeyState } from '../../models/redis/server.js';
-import { contains, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, type Node } from '../../syntax.js';
 
 /** True if a flipped branch makes the holder behave as a refused request, or as one without a token. */
 export const contradictsAcquire = (trace: Trace, held: KeyState, section: Section): boolean =>
@@ -31,6 +31,21 @@ function assumesEmptyToken({ run }: Trace, { value }: KeyState): boolean {
   const token = withoutConversions(value);
   return [value, token, concat([token])].some((form) => run.truthOf(form) === false);
 }
+
+/**
+ * In `finally { if (heldId) await unlock(heldId) }`, the id that has made the key serves as a flag, and is not empty. An
+ * `if (!id) return` that no such `finally` covers is a validation that comes too late, and does leak the key.
+ */
+export const assumesEmptyId = (
+  { run }: Trace,
+  { key }: KeyState,
+  exit: Node,
+  { release }: Section,
+): boolean =>
+  listVariableParts(key).some((part) => run.truthOf(part) === false) &&
+  ancestorsOf(exit)
+    .flatMap((node) => (node.type === 'TryStatement' ? (node.finalizer ?? []) : []))
+    .some((finalizer) => release?.callStack.some((call) => contains(finalizer, call)));
 
 /** True if a path flips a test of the acquiring helper's status against an unknown value, as in `status !== Status.Acquired`. */
 function guessesRefusal(trace: Trace, { baselineTrace, keyState, owner }: Section): boolean {
