@@ -5,6 +5,7 @@ import { unwrapTemplate, type Value } from '../../interpreter/values.js';
 import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import { hasEffect } from '../../lock/uses.js';
+import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command, KeyState, Ttl } from '../../models/redis/server.js';
 import { childrenOf, lastName, propertyName, type Node } from '../../syntax.js';
 import type { KeyContext } from '../context.js';
@@ -101,6 +102,26 @@ function findSource(duration: Duration, args: readonly Value[]): Duration | unde
     ),
   );
   return another ? undefined : only;
+}
+
+/** True if two TTLs read one unknown number in different units. */
+export function readsInTwoUnits(first: Ttl, second: Ttl): boolean {
+  const [a, b] = [first, second].map(({ value, unit }) => {
+    const msPerUnit = MS_PER_UNIT[unit];
+    return msPerUnit ? stripConversions({ value, msPerUnit }) : undefined;
+  });
+  return !!a && !!b && a.msPerUnit !== b.msPerUnit && isOneNumber(a.value, b.value);
+}
+
+/** The parameters of `acquire(ttl)` and `extend(ttl)` have one id, but may be two numbers. */
+function isOneNumber(a: Value | undefined, b: Value | undefined): boolean {
+  if (a?.kind !== 'unknown' || b?.kind !== 'unknown' || a.id !== b.id) return false;
+  return a === b || !dependsOnInput(a) || (a.origin === 'member' && isOneNumber(a.from[0], b.from[0]));
+}
+
+function stripConversions(duration: Duration): Duration {
+  const inner = stripConversion(duration);
+  return inner ? stripConversions(inner) : duration;
 }
 
 function stripConversion({ value, msPerUnit }: Duration): Duration | undefined {

@@ -1,4 +1,4 @@
-/** Reports a TTL that a lock reads in another unit than was meant. The evidence is the TTL's name or its size. */
+/** Reports a TTL that a lock reads in another unit than was meant. The evidence is the TTL's name, its size, or its use in two units. */
 import { creationKind } from '../../explore/commands.js';
 import { localSite } from '../../explore/sites.js';
 import { unitInName } from '../../knowledge/durations.js';
@@ -7,7 +7,7 @@ import { contains, lastName, type Node } from '../../syntax.js';
 import { reportOrder, type Section } from '../section/section.js';
 import { sourcesOf } from '../section/sources.js';
 import { timeToLive } from './time-to-live.js';
-import { findTtlArguments, type TtlArgument } from './ttl-arguments.js';
+import { findTtlArguments, readsInTwoUnits, type TtlArgument } from './ttl-arguments.js';
 
 /** No work fits into a shorter TTL. */
 export const SHORTEST_TTL_MS = 100;
@@ -24,7 +24,25 @@ export function checkTtlUnit(section: Section): void {
     if (!hasEffect(use, 'extend') || use.command === keyState.expiry) continue;
     const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use) });
     if (renewal[0]?.amount !== 1) checkArguments(section, renewal);
+    // A name or an amount tells which of the two commands is wrong, and has been checked above.
+    if (found.length > 0 && ![...found, ...renewal].some(suggestsUnit))
+      checkAgainstAcquire(section, use, renewal.at(-1));
   }
+}
+
+const suggestsUnit = ({ site, amount }: TtlArgument): boolean => !Number.isNaN(amount) || !!namedUnitOf(site);
+
+/** Reports the renewal if one number goes to PX in the acquire and to EXPIRE in the renewal, or the other way round. */
+function checkAgainstAcquire(section: Section, renewal: KeyUse, argument: TtlArgument | undefined): void {
+  const { ttl, expiry } = section.keyState;
+  const renewed = ttlOfRenewal(renewal);
+  if (!argument || !ttl || !renewed || !readsInTwoUnits(ttl, renewed)) return;
+  const { site, msPerUnit } = argument;
+  reportOrder(
+    section,
+    { defect: 'wrongUnit', site, related: expiry },
+    { msPerUnit, meantMsPerUnit: 1000 / msPerUnit },
+  );
 }
 
 /** redlock's `extend` takes milliseconds as its last argument. */

@@ -1,5 +1,5 @@
 /** Guesses the role of a call from its name and the shape of its arguments. */
-import { hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
+import { constructedIn, hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandsOfKind, commandSpec, type CommandSpec } from '../../knowledge/commands.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
@@ -117,6 +117,8 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   if (literals.includes('NX', 2) && !literals.includes('SET') && !/add|expire/i.test(name)) return 'acquire';
   // `listener.call(this, error)` calls a function; a command has its name first.
   if (name === 'call' && first?.type !== 'SpreadElement' && first?.type !== 'Literal') return null;
+  if (name === 'sendCommand' && constructedIn(ancestorsOf(call).find(isFunction) ?? call).has('Command'))
+    return 'acquire';
   if (isRawMethod(name)) return plain !== 'send' && plain !== 'command' ? 'acquire' : null;
   // Helpers of another file: `delKey(client, key)`, `cacheSetNx(key, value, ttl)`, `cacheDel(key)`.
   if (/^(?:del|p?expire)(?:key|async)$/.test(plain) || /[a-z]Del$/.test(name)) return 'release';

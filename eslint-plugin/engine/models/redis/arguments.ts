@@ -4,7 +4,7 @@ import { constant, unknown, type Value } from '../../interpreter/values.js';
 import { keywordOfCondition, SET_OPTIONS } from '../../knowledge/clients.js';
 import { commandSpec, isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
-import { lastName, type Node } from '../../syntax.js';
+import { isResultDiscarded, lastName, type Node } from '../../syntax.js';
 
 export interface RawCommand {
   readonly name: string;
@@ -21,6 +21,19 @@ export function readRaw(args: readonly Value[]): RawCommand | null {
   const name = words[start];
   if (start < 0 || start > 2 || name?.kind !== 'constant') return null;
   return { name: String(name.value).toLowerCase(), args: words.slice(start + 1) };
+}
+
+/**
+ * The name and the arguments in ioredis's `sendCommand(new Command('set', [key, …]))`. The object stays unread if the reply may go to
+ * its callback or its `promise`, where the run would not see it being tested.
+ */
+export function unwrapCommandObject(args: readonly Value[], site: Node): readonly Value[] {
+  const [command] = args;
+  if (command?.kind !== 'unknown' || command.path.slice(-2).join('.') !== 'Command.new') return args;
+  const [name, words, , callback] = command.from;
+  const isInline = site.type === 'CallExpression' && site.arguments[0]?.type === 'NewExpression';
+  const mayReplyElsewhere = !!callback || (!isInline && isResultDiscarded(site));
+  return name && words?.kind === 'list' && !mayReplyElsewhere ? [name, words] : args;
 }
 
 /** Spreads lists, and converts option objects to keywords. */

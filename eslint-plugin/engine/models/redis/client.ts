@@ -27,6 +27,7 @@ import {
   readEval,
   readKeys,
   readRaw,
+  unwrapCommandObject,
   wireArguments,
   type ScriptCall,
 } from './arguments.js';
@@ -243,7 +244,7 @@ export class Clients {
       return () => this.run({ script: script.text, ...keys }, call);
     }
     if (isRawMethod(method) || (args[0]?.kind === 'constant' && namesCommand(args[0].value, method))) {
-      const raw = readRaw(args);
+      const raw = readRaw(unwrapCommandObject(args, call.site));
       return raw && (isModelledCommand(raw.name) || raw.name.startsWith('eval'))
         ? () => this.dispatch(raw.name, raw.args, sentBy(raw.name, call))
         : undefined;
