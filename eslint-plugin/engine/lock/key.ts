@@ -67,6 +67,19 @@ function haveOtherArguments(...patterns: [string, string]): boolean {
 export const isOneValue = (a: KeyReading, b: KeyReading): boolean =>
   a.symbolicKey !== undefined && a.symbolicKey === b.symbolicKey;
 
+/** What the syntax shows of a helper's call, compared with the call that acquires. */
+interface CallFacts {
+  readonly hasHandle: boolean;
+  readonly hasOtherReceiver: boolean;
+  /** Two helpers may each compute the key from the same arguments, in steps that cannot be evaluated. */
+  readonly hasSameInputs: boolean;
+}
+
+/** As `isOneValue`, for keys inside two helpers. An unread key that comes with the acquire's handle is that acquire's. */
+export const isOneValueInHelpers = (own: KeyReading, other: KeyReading, call: CallFacts): boolean =>
+  (call.hasHandle && other.pattern === '*') ||
+  (!call.hasOtherReceiver && (isOneValue(own, other) || call.hasSameInputs));
+
 /** True if `compareKeys` would answer `same`. */
 export const isSameKey = (key: Value, lock: KeyReading): boolean =>
   symbolicKeyOf(key) === lock.symbolicKey || isOnePattern(patternOf(key), lock.pattern);
@@ -84,6 +97,10 @@ export function bearsOnFix(own: string, other: string): boolean {
 /** True if the keys are the same, or are unknown in the same way, as those of `acquire(key)` and `release(key)` are. */
 export const areReadAlike = (a: KeyReading, b: KeyReading): boolean =>
   a.pattern === b.pattern || isOnePattern(a.pattern, b.pattern);
+
+/** True if the other key may be this one where values cannot be compared, as between two loops or two requests. */
+export const isAlikeOrUnread = (own: KeyReading, other: KeyReading): boolean =>
+  other.pattern === '*' || areReadAlike(own, other);
 
 /** A command's deletes of the lock's key that have removed nothing, as when they spell it from other inputs. */
 export const listMissedDeletes = ({ effects }: Command, lock: KeyReading): Effect[] =>

@@ -1,8 +1,9 @@
 /** Follows the commands of a lock up to the functions in which their call paths start. */
+import { isAlikeOrUnread } from 'lockproof-engine';
 import type { FileLock } from '../../../locks/index.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { findFile, SearchTooLarge } from '../../../semantic/sources.js';
-import { keyPatternOf } from '../../../semantic/strings/evaluate.js';
+import { keyReadingOf } from '../../../semantic/strings/evaluate.js';
 import type { OpenFile } from '../../interfaces.js';
 import { descriptionOf } from '../lock.js';
 import { isAcquire, type Site } from './index.js';
@@ -43,6 +44,6 @@ export const isInWholeRequest = (site: Site): boolean =>
   site.partners.some((partner) => !isAcquire(site) || !leavesLockHeld(partner));
 
 export function mayShareKey(one: Site, other: Site): boolean {
-  const [first, second] = [one, other].map((site) => keyPatternOf(keyAt(site)));
-  return first === second || first === '*' || second === '*';
+  const [first, second] = [keyReadingOf(keyAt(one)), keyReadingOf(keyAt(other))];
+  return isAlikeOrUnread(first, second) || isAlikeOrUnread(second, first);
 }

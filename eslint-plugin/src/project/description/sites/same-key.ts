@@ -1,5 +1,5 @@
 /** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
-import { isOneValue } from 'lockproof-engine';
+import { isAlikeOrUnread, isOneValue, isOneValueInHelpers } from 'lockproof-engine';
 import { isLoop } from 'lockproof-engine/syntax';
 import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
 import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.js';
@@ -8,13 +8,7 @@ import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
 import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../semantic/redis/optional-token.js';
 import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
-import {
-  evaluateString,
-  identityOf,
-  keyPatternOf,
-  keyReadingOf,
-  type Part,
-} from '../../../semantic/strings/evaluate.js';
+import { evaluateString, identityOf, keyReadingOf, type Part } from '../../../semantic/strings/evaluate.js';
 import { bindingOf } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
@@ -27,20 +21,18 @@ const identify = (node: Node): string => identityOf(evaluateString(node));
 /** True if a site gets the very key of an acquire: as the same value, through its handle, or from the same arguments. */
 export function getsAcquiredKey(acquire: Site, other: Site): boolean {
   const [first, second] = [keyAt(acquire), keyAt(other)];
-  const isOne = isOneValue(keyReadingOf(first), keyReadingOf(second));
-  if (!acquire.inner || !other.inner) return isOne;
+  if (!acquire.inner || !other.inner) return isOneValue(keyReadingOf(first), keyReadingOf(second));
   const hasHandle = receivesHandle(other, acquire);
-  if (hasHandle && keyPatternOf(second) === '*') return true;
-  if (!hasHandle && haveOtherReceivers(acquire, other)) return false;
-  if (isOne) return true;
-  // Two helpers may each compute the key from the same arguments, in steps that cannot be evaluated.
   const spell = (parts: readonly Part[]): string =>
     parts.map((part) => ('text' in part ? part.text : textOf(part.node))).join('');
   const passed = acquire.call.arguments.map(textOf);
-  return (
-    spell(first) === spell(second) &&
-    other.call.arguments.every((argument, index) => textOf(argument) === passed[index])
-  );
+  return isOneValueInHelpers(keyReadingOf(first), keyReadingOf(second), {
+    hasHandle,
+    hasOtherReceiver: !hasHandle && haveOtherReceivers(acquire, other),
+    hasSameInputs:
+      spell(first) === spell(second) &&
+      other.call.arguments.every((argument, index) => textOf(argument) === passed[index]),
+  });
 }
 
 /** Two objects of one class or factory have two keys, although these are spelt alike. */
@@ -93,7 +85,7 @@ export function isKeyOfBatch(acquire: Site, other: Site): boolean {
   return (
     first.some(isLoopItem) &&
     second.some(isLoopItem) &&
-    [keyPatternOf(first), '*'].includes(keyPatternOf(second))
+    isAlikeOrUnread(keyReadingOf(first), keyReadingOf(second))
   );
 }
 
