@@ -17,6 +17,7 @@ import {
   ancestorsOf,
   calledName,
   childrenOf,
+  declaratorsOf,
   inferredName,
   isFunction,
   isOfType,
@@ -205,13 +206,8 @@ export const setsIfAbsent = (call: Node, name = calledName(call)): boolean =>
   (specOfMethod(name)?.condition === 'absent' || call.arguments.some(mentionsNx));
 
 /** The file's top-level aliases of commands. */
-export function renamedIn({ body }: Program): CallRoles {
-  const declarators = body.flatMap((statement) => {
-    const declared = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-    return declared?.type === 'VariableDeclaration' ? declared.declarations : [];
-  });
-  return new Map(declarators.flatMap(renamedBy));
-}
+export const renamedIn = ({ body }: Program): CallRoles =>
+  new Map(body.flatMap(declaratorsOf).flatMap(renamedBy));
 
 /** `const setnxAsync = promisify(client.setnx).bind(client)` */
 export function renamedBy(
