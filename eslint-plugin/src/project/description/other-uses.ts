@@ -1,5 +1,5 @@
 /** Finds what the rest of the project does with the key of one request. The helper's other keys do not count. */
-import { bearsOnFix } from 'lockproof-engine';
+import { areReadAlike, bearsOnFix } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import { activationOf, asParameter, isInvocation } from '../../semantic/syntax/functions.js';
@@ -59,7 +59,9 @@ export function listOtherUsesOfKey(
       complete: () => ({ ...flow.complete(), sinks: flow.complete().sinks.filter(counts) }),
       wider: () => flow.wider().filter((sink) => counts(sink) && !isMovedRenewal(sink, sites)),
     },
-    record.uses.filter(({ path }) => record.keyPattern === sighting.keyState.pattern && !isScript(path)),
+    record.uses.filter(
+      ({ path }) => areReadAlike({ pattern: record.keyPattern ?? '' }, sighting.keyState) && !isScript(path),
+    ),
     calls,
   );
   const others = withoutTokenBranches(uses).filter(

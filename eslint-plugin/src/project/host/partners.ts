@@ -1,5 +1,5 @@
 /** Finds the files that hold the other half of a file's locks, whether or not either imports the other. */
-import { listWrittenKeys, type CrossFileFacts, type WrittenKey } from 'lockproof-engine';
+import { areReadAlike, listWrittenKeys, type CrossFileFacts, type WrittenKey } from 'lockproof-engine';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../../locks/groups.js';
@@ -16,6 +16,9 @@ import type { Partners } from '../../workspace/settings.js';
 
 const NEAR_CHARS = 1_000;
 
+const isAlike = (other: string | null, pattern: string): boolean =>
+  other !== null && areReadAlike({ pattern }, { pattern: other });
+
 export function findCrossFileFacts(model: Model, file: OpenFile): CrossFileFacts | null {
   const { path, settings } = file;
   const partners = settings.elsewhere[path] ?? (settings.imports ? findPartners(model, file) : null);
@@ -23,7 +26,7 @@ export function findCrossFileFacts(model: Model, file: OpenFile): CrossFileFacts
   const taken = settings.imports ? Object.entries(partners.taken) : [];
   const lifetimes = taken.flatMap(([pattern, taker]) =>
     readGroups(model, taker).flatMap(({ pattern: other, acts: [first] }) =>
-      other === pattern && first?.keptAs ? [[pattern, first.keptAs] as const] : [],
+      isAlike(other, pattern) && first?.keptAs ? [[pattern, first.keptAs] as const] : [],
     ),
   );
   return {
@@ -51,7 +54,7 @@ function findPartners(model: Model, file: OpenFile): Partners | null {
   return pairGroups(groups, (pattern, group) =>
     (complete.has(pattern) ? [] : findCandidates(model, pattern, group))
       .filter((path) => path !== file.path && model.files.mayContainLock(path))
-      .flatMap((path) => readGroups(model, path).filter((other) => other.pattern === pattern)),
+      .flatMap((path) => readGroups(model, path).filter((other) => isAlike(other.pattern, pattern))),
   );
 }
 
@@ -60,7 +63,7 @@ function isSelfReleased(model: Model, pattern: string, from: string): boolean {
   const holds = findKeyFiles(model, from, pattern)
     .filter((path) => path !== from && model.files.mayContainLock(path))
     .flatMap((path) =>
-      readHolds(model, path).flatMap((hold) => (hold.pattern === pattern ? { ...hold, path } : [])),
+      readHolds(model, path).flatMap((hold) => (isAlike(hold.pattern, pattern) ? { ...hold, path } : [])),
     );
   return (
     holds.length > 0 &&
@@ -81,7 +84,7 @@ export function findDataKeys(
     const writes = [path, ...findKeyFiles(model, path, pattern)]
       .filter((other) => model.files.mayContainLock(other))
       .flatMap((other) => readWrittenKeys(model, other))
-      .filter((written) => written.pattern === pattern);
+      .filter((written) => isAlike(written.pattern, pattern));
     return writes.length > 0 && writes.every((written) => written.isData);
   };
   return new Set(

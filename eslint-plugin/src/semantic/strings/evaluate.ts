@@ -1,5 +1,5 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
-import type { KeyReading } from 'lockproof-engine';
+import { isOneValue, type KeyReading } from 'lockproof-engine';
 import {
   calledOn,
   calleeName,
@@ -300,6 +300,8 @@ export const keyReadingOf = (parts: readonly Part[]): KeyReading => ({
 
 export const evaluateKey = (key: Node, stack?: CallStack): KeyReading =>
   keyReadingOf(evaluateString(key, stack));
+
+export const isOneKey = (a: Node, b: Node): boolean => isOneValue(evaluateKey(a), evaluateKey(b));
 
 const MAX_OPTIONAL_ELEMENTS = 4;
 

@@ -26,6 +26,7 @@ import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
 import { nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/syntax/statements.js';
 import { mayHaveType } from '../../../semantic/types/infer.js';
+import { isOneKey } from '../../../semantic/strings/evaluate.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import {
   catchObstacle,
@@ -139,7 +140,7 @@ const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaS
       functionOf(read.call) === functionOf(use.call) &&
       read.range[1] <= use.range[0] &&
       contains(statementOf(read.call)?.parent ?? read.call, use.call) &&
-      textOf(read.key) === textOf(use.key) &&
+      isOneKey(read.key, use.key) &&
       (use.wrappers.length === 0 || haveOneKeyValue(read, use)),
   );
 

@@ -9,6 +9,7 @@ import { isPure } from '../../../semantic/effects/purity.js';
 import { widenTest } from '../../../semantic/flow/reply-uses.js';
 import { commandAt, textOf } from '../../../semantic/sources.js';
 import { asConstant, bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
+import { isOneKey } from '../../../semantic/strings/evaluate.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
@@ -30,7 +31,7 @@ export function mergeBatchIntoSet(expire: RedisCommand, { releases }: FileLock):
   const spelling = certainty === 'traced' && spellingOf(library);
   const [[key], [ttl, mode], unit] = [acquire.keys, expire.args, unitOfExpire(calleeName(expire.call))];
   if (!batchItem || !spelling || !key || !acquire.value || !ttl || !unit || mode) return null;
-  if (!isPure(key) || expire.keys.map(textOf).join() !== textOf(key)) return null;
+  if (!isPure(key) || !expire.keys.some((other) => isPure(other) && isOneKey(key, other))) return null;
   const reply = replyNode(exec);
   const declarator = reply.parent;
   if (declarator?.type !== 'VariableDeclarator' || unwrap(reply) !== exec) return null;

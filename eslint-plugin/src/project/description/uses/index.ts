@@ -6,15 +6,8 @@ import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { isInvocation } from '../../../semantic/syntax/functions.js';
 import { fallbackOf } from '../../../semantic/redis/optional-token.js';
-import {
-  commandsIn,
-  findFile,
-  openProgram,
-  SearchTooLarge,
-  spanOf,
-  textOf,
-} from '../../../semantic/sources.js';
-import type { CallStack } from '../../../semantic/strings/evaluate.js';
+import { commandsIn, findFile, openProgram, SearchTooLarge, spanOf } from '../../../semantic/sources.js';
+import { isOneKey, type CallStack } from '../../../semantic/strings/evaluate.js';
 import type { Flow } from '../../../semantic/flow/trace.js';
 import { lazy } from '../../../support/once.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
@@ -116,7 +109,7 @@ export function findTracedUses(
     const stack = callStack.slice(1).filter(isInvocation);
     const fn = isWrapper(functionOf(site), key) ? site : (functionOf(site) ?? site);
     return facts.commands.flatMap(({ call, keys: named }) => {
-      const same = contains(fn, call) && named.find((other) => textOf(other) === textOf(key));
+      const same = contains(fn, call) && named.find((other) => isOneKey(other, key));
       const node = same && call.arguments.find((one) => contains(one, same));
       const sent = call === site ? effect.kind : undefined;
       return node ? [readSink({ node, stack, isDistinctive: true }, lock, [], sent)] : [];
