@@ -19,6 +19,7 @@ import { LINTER, project, WRONG } from './project.js';
 
 const WITHOUT_RUNTIME = `{
   "name": "shop",
+  "private": true,
   "type": "module",
   "files": ["src"],
   "dependencies": {
@@ -55,6 +56,14 @@ test("a workspace package gets the root's tarball, by a path that works from its
   });
   await check(folder, '--fix');
   expect(read(folder, 'apps/api/package.json')).toContain('"lockproof": "file:../../vendor/lockproof.tgz"');
+});
+
+test('a published package keeps its manifest, and its fix uses Lua', async () => {
+  const published = MANIFEST.replace('  "private": true,\n', '');
+  const folder = project(LINTER, { 'package.json': published, 'src/a.js': WRONG });
+  expect((await check(folder, '--fix')).code).toBe(0);
+  expect(read(folder, 'package.json')).toBe(published);
+  expect(read(folder, 'src/a.js')).toContain('redis.eval(RELEASE_LOCK_SCRIPT');
 });
 
 test('without a known source of the runtime, no fix depends on it', async () => {
