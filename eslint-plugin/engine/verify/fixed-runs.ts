@@ -132,8 +132,9 @@ export class FixedRuns {
       const covered = [...paths].filter(({ plan }) => !plan.preheld || baselineTrace.plan.preheld);
       // Nor does a rollback show that a later request ends a hold.
       const needsLater = lifetime === 'hold' && hasLaterRequest(baselineTrace);
-      if (listUnreached(needsLater ? covered.filter(hasLaterRequest) : covered, calls).length > 0)
-        paths.add(baselineTrace);
+      const unreached = listUnreached(needsLater ? covered.filter(hasLaterRequest) : covered, calls);
+      // A leader that now steps down takes another way through its ticks, so no old path stands for the others.
+      if (unreached.length > 0 || lifetime === 'leadership') paths.add(baselineTrace);
     }
     return [...paths];
   }
