@@ -1,5 +1,7 @@
 /** The kinds of lock defect that the checkers report. */
 import type { Node } from '../syntax.js';
+import type { GapName } from './basis.js';
+import type { Fact } from './facts.js';
 import type { Obligation } from './obligations.js';
 
 type Trait =
@@ -19,80 +21,98 @@ type Trait =
 interface DefectSpec {
   /** Null for a defect that leaves all five obligations intact, such as a stale read. */
   readonly refutes: Obligation | null;
+  /** What unread code could make untrue. It is empty only if the commands that the run has seen are wrong whatever else happens. */
+  readonly facts: readonly Fact[];
   readonly traits: readonly Trait[];
 }
 
 /** Named as the messages of the rules are. */
 const DEFECTS = {
-  abandonedWait: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
-  blindDelete: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
-  blindRenew: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
-  businessValue: { refutes: 'sparesSuccessor', traits: ['token'] },
-  cancellableRelease: { refutes: null, traits: ['followUp'] },
-  cannotFail: { refutes: 'excludes', traits: [] },
-  checkThenSet: { refutes: 'excludes', traits: [] },
-  clearedExpiry: { refutes: 'ends', traits: [] },
-  compareInClient: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
-  compareThenRenew: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
-  deafLoop: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
-  deleteAfterLost: { refutes: 'sparesSuccessor', traits: [] },
-  deposedLeaderWorks: { refutes: 'excludes', traits: [] },
-  droppedRenewal: { refutes: null, traits: ['followUp'] },
-  endlessRenewal: { refutes: 'ends', traits: [] },
-  errorCountsAsAcquired: { refutes: null, traits: ['ofSection', 'followUp'] },
-  exitsLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
-  failedRelease: { refutes: 'releases', traits: ['keepsExclusion'] },
-  failingRelease: { refutes: null, traits: ['ofSection', 'keepsExclusion', 'followUp'] },
-  fixedValue: { refutes: 'sparesSuccessor', traits: ['token'] },
-  floatingRelease: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
-  followerWorks: { refutes: 'excludes', traits: [] },
-  handWritten: { refutes: null, traits: ['followUp'] },
-  invertedCheck: { refutes: 'excludes', traits: [] },
-  invertedReply: { refutes: 'excludes', traits: [] },
-  leavesLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
-  lockOrder: { refutes: null, traits: ['followUp'] },
-  loggedToken: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
-  lostHoldWorks: { refutes: 'excludes', traits: [] },
-  lostRelease: { refutes: 'releases', traits: ['token'] },
-  missingExpiry: { refutes: 'ends', traits: [] },
-  missingMethod: { refutes: 'releases', traits: [] },
-  nestedAcquire: { refutes: null, traits: [] },
-  neverReleased: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
-  neverSent: { refutes: 'releases', traits: [] },
-  nonAtomicExpiry: { refutes: 'ends', traits: [] },
-  otherKeyReleased: { refutes: 'releases', traits: ['keepsExclusion', 'followUp'] },
-  otherValueCompared: { refutes: 'releases', traits: ['keepsExclusion'] },
-  outdatedLock: { refutes: 'releases', traits: [] },
-  privateKey: { refutes: 'excludes', traits: ['followUp'] },
-  purgedLock: { refutes: 'excludes', traits: ['followUp'] },
-  refusedTtl: { refutes: 'ends', traits: ['followUp'] },
-  rejectingRelease: { refutes: null, traits: ['ofSection', 'followUp'] },
-  releaseBeforeCommit: { refutes: null, traits: ['followUp'] },
-  releaseByNonHolder: { refutes: 'sparesSuccessor', traits: [] },
-  releasedOnTimeout: { refutes: 'excludes', traits: ['mayBeDeliberate', 'followUp'] },
-  releasedTwice: { refutes: 'sparesSuccessor', traits: [] },
-  releaseOfNothing: { refutes: null, traits: [] },
-  releaseWithoutAcquire: { refutes: 'sparesSuccessor', traits: [] },
-  retakenKey: { refutes: 'excludes', traits: ['followUp'] },
-  returnedWork: { refutes: 'excludes', traits: ['followUp'] },
-  setWithoutNx: { refutes: 'excludes', traits: [] },
-  sharedSlot: { refutes: 'sparesSuccessor', traits: ['token'] },
-  sharedToken: { refutes: 'sparesSuccessor', traits: ['token'] },
-  sharedWatch: { refutes: 'sparesSuccessor', traits: [] },
-  staleRead: { refutes: null, traits: ['followUp'] },
-  swallowedLoss: { refutes: null, traits: [] },
-  throwsLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
-  timestampTtl: { refutes: 'ends', traits: ['keepsExclusion', 'followUp'] },
-  unawaitedWork: { refutes: 'excludes', traits: [] },
-  uncheckedAcquire: { refutes: 'excludes', traits: ['mayBeDeliberate'] },
-  uncheckedRelease: { refutes: null, traits: ['ofCommand', 'keepsExclusion', 'followUp'] },
-  unguardedScript: { refutes: 'sparesSuccessor', traits: [] },
-  unguardedWrite: { refutes: null, traits: ['ofSection', 'keepsExclusion', 'followUp'] },
-  unrenewedLease: { refutes: null, traits: ['ofSection', 'keepsExclusion', 'followUp'] },
-  waitExceedsTtl: { refutes: null, traits: ['followUp'] },
-  weakToken: { refutes: 'sparesSuccessor', traits: ['token'] },
-  workOutsideLock: { refutes: 'excludes', traits: [] },
-  wrongUnit: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
+  abandonedWait: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
+  blindDelete: { refutes: 'sparesSuccessor', facts: [], traits: ['ofCommand'] },
+  blindRenew: { refutes: 'sparesSuccessor', facts: [], traits: ['ofCommand'] },
+  businessValue: { refutes: 'sparesSuccessor', facts: ['valueKnown', 'isSection'], traits: ['token'] },
+  cancellableRelease: { refutes: null, facts: [], traits: ['followUp'] },
+  cannotFail: { refutes: 'excludes', facts: ['refusalIgnored'], traits: [] },
+  checkThenSet: { refutes: 'excludes', facts: [], traits: [] },
+  clearedExpiry: { refutes: 'ends', facts: [], traits: [] },
+  compareInClient: { refutes: 'sparesSuccessor', facts: [], traits: ['ofCommand'] },
+  compareThenRenew: { refutes: 'sparesSuccessor', facts: [], traits: ['ofCommand'] },
+  deafLoop: { refutes: null, facts: [], traits: ['keepsExclusion', 'followUp'] },
+  deleteAfterLost: { refutes: 'sparesSuccessor', facts: ['lossIgnored'], traits: [] },
+  deposedLeaderWorks: { refutes: 'excludes', facts: ['lossIgnored', 'timerRuns'], traits: [] },
+  droppedRenewal: { refutes: null, facts: ['lossIgnored'], traits: ['followUp'] },
+  endlessRenewal: { refutes: 'ends', facts: ['timerRuns'], traits: [] },
+  errorCountsAsAcquired: { refutes: null, facts: [], traits: ['ofSection', 'followUp'] },
+  exitsLocked: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
+  failedRelease: { refutes: 'releases', facts: ['operandsDiffer'], traits: ['keepsExclusion'] },
+  failingRelease: { refutes: null, facts: [], traits: ['ofSection', 'keepsExclusion', 'followUp'] },
+  fixedValue: { refutes: 'sparesSuccessor', facts: ['valueKnown'], traits: ['token'] },
+  floatingRelease: { refutes: null, facts: [], traits: ['keepsExclusion', 'followUp'] },
+  followerWorks: { refutes: 'excludes', facts: ['refusalIgnored'], traits: [] },
+  handWritten: { refutes: null, facts: [], traits: ['followUp'] },
+  invertedCheck: { refutes: 'excludes', facts: ['refusalIgnored'], traits: [] },
+  invertedReply: { refutes: 'excludes', facts: [], traits: [] },
+  leavesLocked: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
+  lockOrder: { refutes: null, facts: [], traits: ['followUp'] },
+  loggedToken: { refutes: null, facts: [], traits: ['keepsExclusion', 'followUp'] },
+  lostHoldWorks: { refutes: 'excludes', facts: ['lossIgnored', 'ownerUnchecked'], traits: [] },
+  lostRelease: { refutes: 'releases', facts: [], traits: ['token'] },
+  missingExpiry: { refutes: 'ends', facts: [], traits: [] },
+  missingMethod: { refutes: 'releases', facts: [], traits: [] },
+  nestedAcquire: { refutes: null, facts: [], traits: [] },
+  neverReleased: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
+  neverSent: { refutes: 'releases', facts: [], traits: [] },
+  nonAtomicExpiry: { refutes: 'ends', facts: [], traits: [] },
+  otherKeyReleased: {
+    refutes: 'releases',
+    facts: ['operandsDiffer'],
+    traits: ['keepsExclusion', 'followUp'],
+  },
+  otherValueCompared: { refutes: 'releases', facts: ['operandsDiffer'], traits: ['keepsExclusion'] },
+  outdatedLock: { refutes: 'releases', facts: [], traits: [] },
+  privateKey: { refutes: 'excludes', facts: [], traits: ['followUp'] },
+  purgedLock: { refutes: 'excludes', facts: [], traits: ['followUp'] },
+  refusedTtl: { refutes: 'ends', facts: [], traits: ['followUp'] },
+  rejectingRelease: { refutes: null, facts: [], traits: ['ofSection', 'followUp'] },
+  releaseBeforeCommit: { refutes: null, facts: ['releasedEarly'], traits: ['followUp'] },
+  releaseByNonHolder: { refutes: 'sparesSuccessor', facts: [], traits: [] },
+  releasedOnTimeout: {
+    refutes: 'excludes',
+    facts: ['releasedEarly'],
+    traits: ['mayBeDeliberate', 'followUp'],
+  },
+  releasedTwice: { refutes: 'sparesSuccessor', facts: [], traits: [] },
+  releaseOfNothing: { refutes: null, facts: ['refusalIgnored'], traits: [] },
+  releaseWithoutAcquire: { refutes: 'sparesSuccessor', facts: ['refusalIgnored'], traits: [] },
+  retakenKey: { refutes: 'excludes', facts: ['lossIgnored'], traits: ['followUp'] },
+  returnedWork: { refutes: 'excludes', facts: ['releasedEarly'], traits: ['followUp'] },
+  setWithoutNx: { refutes: 'excludes', facts: [], traits: [] },
+  sharedSlot: { refutes: 'sparesSuccessor', facts: [], traits: ['token'] },
+  sharedToken: { refutes: 'sparesSuccessor', facts: ['valueKnown'], traits: ['token'] },
+  sharedWatch: { refutes: 'sparesSuccessor', facts: [], traits: [] },
+  staleRead: { refutes: null, facts: [], traits: ['followUp'] },
+  swallowedLoss: { refutes: null, facts: ['lossIgnored'], traits: [] },
+  throwsLocked: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
+  timestampTtl: { refutes: 'ends', facts: [], traits: ['keepsExclusion', 'followUp'] },
+  unawaitedWork: { refutes: 'excludes', facts: ['releasedEarly'], traits: [] },
+  uncheckedAcquire: { refutes: 'excludes', facts: ['refusalIgnored'], traits: ['mayBeDeliberate'] },
+  uncheckedRelease: {
+    refutes: null,
+    facts: ['releaseUnchecked', 'isSection'],
+    traits: ['ofCommand', 'keepsExclusion', 'followUp'],
+  },
+  unguardedScript: { refutes: 'sparesSuccessor', facts: [], traits: [] },
+  unguardedWrite: { refutes: null, facts: [], traits: ['ofSection', 'keepsExclusion', 'followUp'] },
+  unrenewedLease: {
+    refutes: null,
+    facts: ['isSection'],
+    traits: ['ofSection', 'keepsExclusion', 'followUp'],
+  },
+  waitExceedsTtl: { refutes: null, facts: [], traits: ['followUp'] },
+  weakToken: { refutes: 'sparesSuccessor', facts: ['valueKnown'], traits: ['token'] },
+  workOutsideLock: { refutes: 'excludes', facts: ['releasedEarly'], traits: [] },
+  wrongUnit: { refutes: null, facts: [], traits: ['keepsExclusion', 'followUp'] },
 } as const satisfies Record<string, DefectSpec>;
 
 export type Defect = keyof typeof DEFECTS;
@@ -123,6 +143,20 @@ const REFUTED_BY_RULE = new Map<string, Obligation>([
 /** Undefined for a finding about the work under a lock, such as a stale read. */
 export const obligationRefutedBy = (messageId: string): Obligation | undefined =>
   SPECS.get(messageId)?.refutes ?? REFUTED_BY_RULE.get(messageId);
+
+/** A defect that a checker names, or the gap under which the monitor knows a broken invariant. */
+export type ViolationName = Defect | GapName;
+
+/** A gap is no finding, so its facts only decide whether the lock names a guess in its place. */
+const FACTS_OF_GAPS = new Map<ViolationName, readonly Fact[]>([
+  ['endsHeld', ['neverReleased']],
+  ['lateOwnerWorks', ['lossIgnored', 'ownerUnchecked']],
+  ['refusalNotTested', ['refusalIgnored']],
+  ['refusedRequestWorks', ['refusalIgnored']],
+]);
+
+export const listFactsOf = (violation: ViolationName): readonly Fact[] =>
+  SPECS.get(violation)?.facts ?? FACTS_OF_GAPS.get(violation) ?? [];
 
 export const TOKEN_DEFECTS = defectsWith('token');
 
