@@ -1,6 +1,6 @@
 /** Maps the method names of clients and their wrappers to Redis command names. */
 import { memoizeByName } from '../memoize.js';
-import { commandsOfKind } from './commands.js';
+import { commandsOfKind, SET_IF_MISSING } from './commands.js';
 
 /** Methods that are a command under another name. `setNX`, `SETNX` and `setnxAsync` are `setnx` without this table. */
 const ALIASES: Readonly<Record<string, string>> = {
@@ -35,8 +35,7 @@ const RAW = new Set([...RAW_OF_CLIENTS, 'docommand', 'executecommand']);
 /** With those that the static reader of commands accepts, and so fixes may rewrite. */
 const WRITTEN_RAW = new Set([...RAW_OF_CLIENTS, 'redis', 'rediscommand', 'upstash', 'cmd']);
 
-/** `setNxWithTtl(…)`, `setIfAbsent(…)`, `setCachedDataIfNotExists(…)` */
-const IF_MISSING = /^_?set_?(?:nx|with\w*nx|\w*if_?(?:not_?exists?|absent|missing))(?!_?or_?get)/i;
+const IF_MISSING = new RegExp(`^${SET_IF_MISSING}`, 'i');
 
 /** `deleteRedisKey(key)`, `cache.deleteByKey(key)` */
 const DELETES_KEY = /^_?(?:del|delete|remove|invalidate)_?(?:async|by)?_?(?:redis|cache)?_?key$/i;

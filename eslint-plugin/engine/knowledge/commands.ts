@@ -137,3 +137,6 @@ export const roleOfKind = (kind: CommandKind | undefined): Role => (kind && ROLE
 /** A script needs no NX if it looks at the key before it stores an argument there. This only selects code for the analysis. */
 export const mayAcquireInLua = (text: string): boolean =>
   /call\W+(?:get|exists)\b[^]{0,400}?call\W+set\W+[\w[\]]+,\s*(?:ARGV|\w*(?:token|owner|id)\b)/i.test(text);
+
+/** The start of `setNxWithTtl`, `setIfAbsent` and `setCachedDataIfNotExists`, for a pattern that ignores case. */
+export const SET_IF_MISSING = String.raw`_?set_?(?:nx|with\w*nx|\w*if_?(?:not_?exists?|absent|missing))(?!_?or_?get)`;
