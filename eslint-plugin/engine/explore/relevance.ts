@@ -33,6 +33,7 @@ import { singletonAt } from './inner-entries.js';
 import { isLockCandidate } from './path.js';
 import type { Plan } from './plan.js';
 import { isConstant } from './prescan/constant-exports.js';
+import { mayBuildKey } from './prescan/key-builders.js';
 import { passesGlobFor, sendsScan } from './prescan/purges.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
@@ -114,7 +115,7 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 
   /** In other files, only functions that lead to Redis or build a key or token are entered. */
-  shouldEnter(fn: Function, caller: Scope, site: Node): boolean {
+  shouldEnter(fn: Function, caller: Scope, site: Node, args: readonly Value[] = []): boolean {
     const { module } = fn.scope.activation;
     const { tag, program, path, files } = module;
     if (this.plan.follows?.(fn.node)) return true;
@@ -131,6 +132,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       readsReplyOf(fn.node, scan.relevantCalls) ||
       mayReadScriptFile(fn.node, program) ||
       buildsKeyOrToken(fn.node) ||
+      mayBuildKey(fn.node, args) ||
       serialisesStoredValue(fn, caller) ||
       mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
       scan.holders.some((name) => constructedIn(fn.node).has(name)) ||

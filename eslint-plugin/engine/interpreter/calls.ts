@@ -179,7 +179,8 @@ export function callValue(
     const captured = callee.kind === 'function' ? listCaptured(callee) : [];
     return callExternal({ scope, site, callee: external, self, name, args, captured, isNew: false });
   };
-  if (callee.kind !== 'function' || !scope.run.externals.shouldEnter(callee, scope, site)) return skip();
+  if (callee.kind !== 'function' || !scope.run.externals.shouldEnter(callee, scope, site, args))
+    return skip();
   const enter = (given: readonly Value[]): Value =>
     callFunction(callee, self ?? UNDEFINED, given, site, scope.activation, options);
   const call = (): Value =>

@@ -36,7 +36,7 @@ export interface Externals {
   /** True if the function may lead to a lock operation. Its timers then fire during external work. */
   reachesLock: (fn: Function) => boolean;
   /** If false, the function is treated as external. */
-  shouldEnter: (fn: Function, caller: Scope, site: Node) => boolean;
+  shouldEnter: (fn: Function, caller: Scope, site: Node, args?: readonly Value[]) => boolean;
   /** True if a long run may skip the function once it has proved expensive. */
   canSkip: (fn: Function) => boolean;
   /** True if a file is worth loading for this export. */

@@ -37,6 +37,9 @@ const IDENTITY_PRESERVING = new Set([
   'normalize',
 ]);
 
+/** These apply to each part of a template by itself, so a key keeps its literal parts. */
+const CHANGES_CASE = /^to(?:Locale)?(?:Lower|Upper)Case$/;
+
 const HAVE_METHODS: ReadonlySet<Value['kind']> = new Set(['reply', 'constant', 'fresh', 'template']);
 
 const isLong = (arg: Value): boolean => arg.kind === 'constant' && Number(arg.value) > MAX_STRING_LENGTH;
@@ -54,6 +57,13 @@ export function stringMethod(self: Value, name: string): Method | undefined {
     const result = args.some(isLong) ? null : evaluateNatively(of, name, args, callSite);
     if (result) return result;
     if (IDENTITY_PRESERVING.has(name)) return of;
+    if (of.kind === 'template' && CHANGES_CASE.test(name))
+      return concat(
+        of.parts.map(
+          (part) =>
+            evaluateNatively(part, name, args, callSite) ?? computedBy(`${part.id}.${name}()`, name, [part]),
+        ),
+      );
     const { site, scope } = callSite;
     // The result of `replace` is made of what its callback returns.
     const given = args.map((arg) =>
