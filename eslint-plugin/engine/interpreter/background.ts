@@ -1,5 +1,6 @@
 /** Runs event handlers and stored callbacks once the request is idle. */
 import { receiverName, routeOf, type Node } from '../syntax.js';
+import { relayResult } from './approximations.js';
 import { callValue } from './calls.js';
 import type { Scope } from './scope.js';
 import type { Value } from './values.js';
@@ -16,6 +17,9 @@ const UNTIL_EXIT_MS = 3_600_000;
 export function callLater(fn: Value, site: Node, scope: Scope): void {
   scope.run.scheduler.timer(registersExitHook(site) ? UNTIL_EXIT_MS : null, false, false, () => {
     // Slow work makes timers fire, but no event happen.
-    if (!scope.run.isStalled) callValue(fn, null, [], site, scope, BACKGROUND);
+    if (scope.run.isStalled) return;
+    const result = callValue(fn, null, [], site, scope, BACKGROUND);
+    // An emitter drops the result of a listener, whereas an object that is made of a function may pass it on.
+    if (site.type === 'NewExpression') relayResult(result, { site, scope });
   });
 }

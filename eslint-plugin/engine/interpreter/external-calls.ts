@@ -74,8 +74,8 @@ export function callExternal(call: ExternalCall): Value {
     ...functionsIn([arg], fails),
     ...nestedCallbacksIn(arg, site, run),
   ];
-  const results =
-    holders.length === 0 || isUnrelatedRoute(call) ? [] : callAll(holders.flatMap(callbacksIn), call);
+  if (holders.length > 0 && !isUnrelatedRoute(call)) guess.called = holders.flatMap(callbacksIn);
+  const results = guess.called ? callAll(guess.called, call) : [];
   if (fails) return failure(call);
   const output = unknown(scope.activation.inputIdAt(site), 'result', {
     name: call.name,
@@ -195,6 +195,12 @@ function orElse(call: ExternalCall, returned: Value, result: Value): Value {
 
 const membersOf = (value: Value): Iterable<Value> | null =>
   value.kind === 'list' ? value.items : value.kind === 'object' ? value.properties.values() : null;
+
+/** True for `measure({ steps: [{ run() { … } }] })`, but not for a handle with methods that is merely passed on. */
+export const hasInlineFunction = ({ args, site }: ExternalCall): boolean =>
+  args.some((arg) =>
+    somePart(arg, (part) => part.kind === 'function' && contains(site, part.node), membersOf, 3),
+  );
 
 const mayHoldFunctions = (value: Value): boolean =>
   somePart(value, ({ kind }) => kind === 'function', membersOf, 3);

@@ -35,6 +35,8 @@ export interface Guess {
   readonly eventIndex: number;
   /** What the code that was not read has been given. */
   readonly inputs: readonly Value[];
+  /** The functions among them that the run calls in its place, at once or when the request is idle. */
+  called?: readonly Function[];
 }
 
 interface Symbolic {

@@ -186,6 +186,10 @@ export const BASES = {
       'In a run without faults, the release removed the key',
       '在没有故障的运行中，释放操作删除了该键',
     ),
+    callbackRuns: assumption(
+      'the code that was not read calls the function that releases the lock',
+      '未能读取的代码会调用那个释放锁的函数',
+    ),
     releaseFailed: gap(
       'This release got the token, but did not remove the key in a run without faults',
       '这次释放拿到了令牌，但在没有故障的运行中并未删除该键',

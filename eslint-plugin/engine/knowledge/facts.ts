@@ -1,5 +1,7 @@
 /** The facts that a violation rests on. Each stands alone: a blind DEL is wrong wherever the reply of the acquire goes. */
 export type Fact =
+  /** The acquire has no other options than those that the run has seen. */
+  | 'optionsRead'
   /** A request goes on although its acquire was refused. */
   | 'refusalIgnored'
   /** A holder goes on although a renewal or a read has told it that the key is another's. */

@@ -3,7 +3,7 @@ import { recordGuess } from '../interpreter/approximations.js';
 import { BACKGROUND, callLater } from '../interpreter/background.js';
 import type { CallSite } from '../interpreter/built-in/index.js';
 import { callValue } from '../interpreter/calls.js';
-import { functionsIn } from '../interpreter/external-calls.js';
+import { functionsIn, hasInlineFunction } from '../interpreter/external-calls.js';
 import { ignoreThrown, raise } from '../interpreter/flow.js';
 import { setProperty } from '../interpreter/members.js';
 import { bind } from '../interpreter/patterns.js';
@@ -119,11 +119,12 @@ export class Platform {
     if (timer) return timer;
     const { run, activation } = scope;
     if (isLog && !isGivenWork(call)) {
-      const guess = recordGuess('result', call, args);
+      const from = self?.guess ? [self] : [];
+      const guess = recordGuess('result', call, [...from, ...args]);
       const id = `log@${site.range[0]}(${fingerprintAll(args)})`;
       scope.record('log', site, path, id, args);
       // `logger.child({ … })` is a logger, too.
-      return unknown(activation.idAt(site), 'member', { name, path: path.split('.'), guess });
+      return unknown(activation.idAt(site), 'member', { name, path: path.split('.'), from, guess });
     }
     // The process ends, and so do its timers.
     if (exits || path === 'process.kill') run.activeIntervals.clear();
@@ -152,10 +153,11 @@ export class Platform {
     }
     // `new Worker('orders', async (job) => …)` runs it for each job.
     if (handlers.length > 0 && (isNew || EVENTS.test(name))) {
-      for (const fn of handlers)
-        // Another file's handlers are skipped unless they lead to a lock.
-        if (run.externals.shouldEnter(fn, scope, site)) callLater(fn, site, scope);
-      return call.self ?? unknown(activation.idAt(site), 'member', { name, from: args });
+      const guess = recordGuess('result', call, args);
+      // Another file's handlers are skipped unless they lead to a lock.
+      guess.called = handlers.filter((fn) => run.externals.shouldEnter(fn, scope, site));
+      for (const fn of guess.called) callLater(fn, site, scope);
+      return call.self ?? unknown(activation.idAt(site), 'member', { name, from: args, guess });
     }
     // `process.off('SIGTERM', close)` calls nothing.
     if (handlers.length > 0 && UNSUBSCRIBES.test(name)) return call.self ?? UNDEFINED;
@@ -247,12 +249,12 @@ export class Platform {
 }
 
 /** `tracer.startActiveSpan('pay', work)` and `metrics.time(promise)` do more than report. `log.debug(() => text)` does not. */
-const isGivenWork = ({ args, name, scope }: ExternalCall): boolean =>
-  args.some(
-    (arg) =>
-      (arg.kind === 'function' && (arg.node.async || scope.run.externals.reachesLock(arg))) ||
-      (!isLogMethod(name) && (arg.kind === 'function' || arg.kind === 'promise')),
-  );
+function isGivenWork(call: ExternalCall): boolean {
+  const { args, name, scope } = call;
+  return isLogMethod(name)
+    ? args.some((arg) => arg.kind === 'function' && (arg.node.async || scope.run.externals.reachesLock(arg)))
+    : args.some(({ kind }) => kind === 'function' || kind === 'promise') || hasInlineFunction(call);
+}
 
 /**
  * Assumes a healthy connection: `ready` handlers run at once, and `error` and `close` handlers never.

@@ -1,5 +1,6 @@
 /** Its own release succeeds: without faults it removes the key that the acquire has set, also while other requests run. */
 import type { Report } from '../checkers/context.js';
+import { findUnreadCaller, isKnownWrapper } from '../checkers/guesses/handed-functions.js';
 import {
   describeOtherValue,
   listGuardedReleases,
@@ -45,10 +46,17 @@ function judgeRelease(path: Section): Outcome[] {
   const guarded = listGuardedReleases(path).find((each) => each.command === command);
   const isSameValue = !guarded || offersStoredValue(guarded, baselineTrace);
   if (isSameValue && symbolicKeyOf(effect.key) === keyState.symbolicKey)
-    return [{ basis: 'released', path, site }];
+    return [{ basis: 'released', path, site }, ...assumeCallbackRuns(command, path)];
   return isOfHolder(command, path)
     ? [{ gap: 'releaseNotFollowed', path, site }]
     : [{ basis: 'callerReleases', path, site }];
+}
+
+/** The run has called the function in `defer(() => release())`, but the unread `defer` may never do so. */
+function assumeCallbackRuns(release: Command, path: Section): Outcome[] {
+  const caller = findUnreadCaller(release, path.keyState.acquire);
+  const isAssumed = caller && !isKnownWrapper(caller) && path.lifetime === 'section' && !runsAtExit(release);
+  return isAssumed ? [{ basis: 'callbackRuns', path, site: localSite(caller) }] : [];
 }
 
 /** The violation, if a run sends a release that compares another value than the stored one. */

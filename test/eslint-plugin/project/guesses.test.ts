@@ -1,6 +1,6 @@
 /** A violation that rests on a guess names that guess and its line. Its twin, in which every fact is exact, is a finding. */
 import { describe } from 'vitest';
-import { ACQUIRE, HELPERS, judgeEach, project, START, WORK } from './judge.js';
+import { ACQUIRE, HELPERS, judgeEach, project, reportsEach, START, WORK } from './judge.js';
 
 const NAMES = "const key = 'dock:lock:' + id, token = crypto.randomUUID();";
 const IMPORTS = `import * as kit from 'kit'; import to from 'await-to-js'; import retry from 'p-retry'; import reflect from 'p-reflect';`;
@@ -101,6 +101,33 @@ describe('the reply of an acquire', () => {
       ship(`${GUARD} kit.actor.send('held'); if (kit.actor.isDone) return;`),
       /^wrong;/,
     ],
+    'goes to a setter, and a getter is asked': [
+      ship(`kit.write(await ${TAKE}); if (!kit.read()) return;`),
+      UNREAD_GUARD,
+    ],
+    'goes to a response, and a database is asked': [
+      ship(`kit.write(await ${TAKE}); if (!(await kit.find(id))) return;`),
+      /^wrong;/,
+    ],
+    'goes to a map that looks like a client': [
+      ship(`order.set('held', await ${TAKE}); if (!order.get('held')) return;`),
+      UNREAD_GUARD,
+    ],
+    'is captured by a function that a constructor keeps': [
+      ship(`const isMine = await ${TAKE}; await new kit.Rule({ test: () => isMine }).enforce();`),
+      UNREAD_GUARD,
+    ],
+    "chooses a call of a wrapper's own function": [
+      ship(`await retry(async (bail) => { if (!(await ${TAKE})) { bail(new Error()); return; } });`),
+      UNREAD_GUARD,
+    ],
+    'chooses such a call, after which the callback works': [
+      ship(
+        '',
+        `await retry(async (bail) => { if (!(await ${TAKE})) { bail(new Error()); note(); } ${WORK.replace('load', 'save')} });`,
+      ),
+      /^wrong;/,
+    ],
     'goes to a metric': [ship(`metrics.gauge('held', await ${TAKE});`), UNCHECKED],
     'reaches unread code only after the work': [
       ship(`const isMine = await ${TAKE};`, `${WORK.replace('load', 'save')} kit.insist(isMine);`),
@@ -181,6 +208,18 @@ describe('a release', () => {
       ship(GUARD, 'await retry(() => free(key, token)); await save(id);'),
       /^wrong; excludes refuted by workOutsideLock/,
     ],
+    'is left to unread code in a finally': [
+      ship(GUARD, 'try { await save(id); } finally { kit.defer(() => free(key, token)); }'),
+      'pass; releases assumes callbackRuns',
+    ],
+    'is left to an unread hook': [
+      ship(GUARD, 'kit.onFinished(() => free(key, token)); await save(id);'),
+      'pass; releases assumes callbackRuns',
+    ],
+    'is left to a known wrapper': [
+      ship(GUARD, 'try { await save(id); } finally { await retry(() => free(key, token)); }'),
+      'pass',
+    ],
     'gets a token that has come out of unread code': [
       ship(GUARD, WORK.replace('key, token', 'key, kit.same(token)')),
       /^undecided/,
@@ -210,6 +249,65 @@ describe('a renewal', () => {
         'ship.js': `${START}${PROLONG} export const renewLock = (id, rest = []) => redis.eval(PROLONG, 1, 'dock:lock:' + id, rest);`,
       },
       /^(?!wrong)/,
+    ],
+  });
+});
+
+const SET = "redis.set(key, token, 'PX', 8000, 'NX')";
+const EVAL = 'redis.eval(UNLOCK, 1, key, token)';
+
+/** A right section with one command in another spelling. */
+const respell = (command: string, spelling: string) => ({
+  'ship.js': `import * as kit from 'kit'; ${START}export async function ship(id) { ${NAMES}
+    if (!(await ${SET})) return;
+    try { await save(id); } finally { if (!(await ${EVAL})) console.warn('lost'); } }`.replace(
+    command,
+    spelling,
+  ),
+});
+
+describe('a function that is handed to unread code', () => {
+  const paying = (read: string) => ({
+    'berth.js': `import * as kit from 'kit'; ${START}
+      export async function reserve(id, userId) { return redis.set('dock:hold:' + id, userId, 'EX', 300, 'NX'); }
+      export async function pay(id, userId) {
+        const key = 'dock:hold:' + id;
+        if ((await ${read}) !== userId) throw new Error('expired');
+        await db.payment.create({ id }); await redis.eval(UNLOCK, 1, key, userId);
+      }`,
+  });
+  reportsEach({
+    'acquires when its holder is called': [respell(SET, `new kit.Guard(() => ${SET}).run()`), []],
+    'returns the reply of a release to its holder': [respell(EVAL, `new kit.Guard(() => ${EVAL}).run()`), []],
+    'stands deep in the options of a metric': [
+      respell(EVAL, `metrics.time({ steps: [{ run: () => ${EVAL} }] })`),
+      [],
+    ],
+    'may check the owner of a hold': [paying('new kit.Guard(() => redis.get(key)).run()'), []],
+    'is missing, and so is that check': [paying('new kit.Guard(id).run()'), ['lostHoldWorks']],
+    'is no excuse for a blind DEL': [
+      respell(EVAL, 'new kit.Guard(() => redis.del(key)).run()'),
+      ['blindDelete'],
+    ],
+  });
+});
+
+describe('an argument that cannot be read', () => {
+  reportsEach({
+    'may be the options of the SET': [respell(SET, 'redis.set(key, token, kit.options())'), []],
+    'may be its NX': [respell("'NX'", 'kit.IF_FREE'), []],
+    'may add NX to its options': [respell(SET, 'redis.set(key, token, { ...kit.IF_FREE, PX: 8000 })'), []],
+    'may be its value and its options': [respell(SET, 'redis.set(key, ...kit.rest(token))'), []],
+    'is no NX in the place of the TTL': [respell("8000, 'NX'", 'kit.ttl()'), ['setWithoutNx']],
+    'may have all that a script reads': [respell(EVAL, 'redis.eval(UNLOCK, kit.operands(key, token))'), []],
+  });
+});
+
+describe('a result that is named like a log', () => {
+  reportsEach({
+    'may tell the caller of a refusal': [
+      project(WORK, HELPERS.replace(/return (.*'OK');/, 'return tracer.tag($1).valueOf();')),
+      [],
     ],
   });
 });

@@ -1,5 +1,5 @@
 /** Replays the path with B already holding the lock. Reports work, a release or a renewal that A performs despite the refusal. */
-import { entryOf } from '../../explore/call-stack.js';
+import { entryOf, type Located } from '../../explore/call-stack.js';
 import { readsReply } from '../../explore/candidates.js';
 import { readsKey } from '../../explore/commands.js';
 import { guardsCommand } from '../../explore/control-dependence.js';
@@ -7,7 +7,7 @@ import { replySites } from '../../explore/reply-flow.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import { isSameRequest, readBeforeAcquire } from '../../explore/trace-queries.js';
 import type { Branch } from '../../interpreter/run.js';
-import { derivesFrom, type Guess } from '../../interpreter/values.js';
+import { derivesFrom } from '../../interpreter/values.js';
 import type { AssumptionName, Caveat } from '../../knowledge/basis.js';
 import { damageToCompetitor } from '../../lock/competitor.js';
 import { contentionPoint, runContended } from '../../lock/contended-run.js';
@@ -24,18 +24,15 @@ import { worksWithoutLock } from './critical-section.js';
 import { failsOpen } from './fail-open.js';
 import { findKeepingPath } from './giving-up.js';
 import { isReentry } from './non-atomic-acquire.js';
-import { hasOpaqueTest, isCalledExternally, isMethodOfReply, isWokenExternally } from './opaque-guards.js';
 import { compareWithRefusal, listSubstitutes } from './refusal.js';
 import { explainGuess, flipRefused, listWaysToWork, type Fork } from './refused-paths.js';
 import { findBrokenReplyTest } from './reply-tests.js';
 
 export function checkContendedAcquire(given: LockContext): void {
   const lock = withGuardsFollowed(given);
-  const { report, restOn, restOnInTable } = lock;
-  const unknown = findUnknownPart(lock);
+  const { report, restOnInTable } = lock;
   if (isReentry(lock)) restOnInTable('ownerReenters');
   else if (awaitsImpossibleRefusal(lock)) report(describeMissingNx(lock));
-  else if (unknown) restOn(unknown);
   else {
     const broken = findBrokenReplyTest(lock);
     if (broken) report(isPlainSet(lock) ? describeMissingNx(lock) : broken);
@@ -121,7 +118,7 @@ export function withGuardsFollowed(lock: LockContext, depth = MAX_DEPTH): LockCo
 }
 
 /** The call that the run has not entered, and that may keep the refused request from the work. */
-const findGuard = (lock: LockContext): Guess | undefined =>
+const findGuard = (lock: LockContext): Located | undefined =>
   findUnreadGuard(completeWitness('refusalIgnored', lock, { faulted: lock.contended.trace }));
 
 /** True if the code tests the reply of a SET that nothing can refuse, and later removes the key by comparing its value. */
@@ -132,26 +129,9 @@ function awaitsImpossibleRefusal({ baselineTrace, keyState, uses, contended }: L
     readsReply(keyState) &&
     keyState.acquire.name === 'set' &&
     keyState.acquire.args.slice(2).every((arg, index) => arg.kind === 'constant' || index === 1) &&
-    !spreadsUnknownOptions(keyState.acquire) &&
     !readBeforeAcquire(baselineTrace, keyState) &&
     uses.some(isCompareAndDelete)
   );
-}
-
-/** What keeps the run from showing how a refusal is handled, if anything does. */
-function findUnknownPart(lock: LockContext): Caveat | null {
-  const { acquire } = lock.keyState;
-  if (spreadsUnknownOptions(acquire)) return 'optionsNotRead';
-  const { trace } = lock.contended;
-  const refused = trace.commands[acquire.number];
-  const isHandledElsewhere =
-    lock.contended.replyEscapes ||
-    isCalledExternally(acquire) ||
-    isWokenExternally(lock) ||
-    hasOpaqueTest(acquire, lock.baselineTrace) ||
-    (!!refused && hasOpaqueTest(refused, trace)) ||
-    lock.contended.eventsIfAcquired.some((event) => isMethodOfReply(event, acquire));
-  return isHandledElsewhere ? 'refusalHandled' : null;
 }
 
 /** The assumption or gap under which a refused request may do the work. */
@@ -175,7 +155,7 @@ function findExcuseForWork(lock: LockContext): Caveat | null {
 /** The assumption under which a refused request may take a way to the work, or else the gap. */
 export function explainWay({ guess, taken, other }: Fork): AssumptionName | 'refusedRequestWorks' {
   if (fallsBackAfterCacheMiss(other)) return 'fallbackIntended';
-  return findUnknownPart(other) ? 'refusalHandled' : explainGuess(guess, taken, other);
+  return explainGuess(guess, taken, other);
 }
 
 /** Finds a library release that throws because the request never held the lock. */
@@ -244,12 +224,3 @@ function findDecidingGuess(lock: LockContext, isWrong: (other: LockContext) => b
   }
   return null;
 }
-
-/** The options in `set(key, token, ...OPTIONS)` may include NX. */
-const spreadsUnknownOptions = ({ site, args, effects }: Command): boolean =>
-  site.type === 'CallExpression' &&
-  site.arguments.at(-1)?.type === 'SpreadElement' &&
-  args.at(-1)?.kind === 'unknown' &&
-  // Directly after the value, no option has been spelt yet.
-  (site.arguments.length <= 3 || args.at(-2)?.kind !== 'constant') &&
-  effects.some(({ kind }) => kind === 'write');

@@ -11,14 +11,18 @@ import type { Fact } from '../../knowledge/facts.js';
 import type { KeyOnPath } from '../../lock/key-on-path.js';
 import type { Node } from '../../syntax.js';
 import type { Witness } from '../context.js';
+import { findIdleCommands } from './handed-functions.js';
 import { findUnseenCourse } from './lifetime.js';
+import { findOpaqueHandling } from './opaque-tests.js';
 import { findTimerRecipient, findUnreadReleaser, findUnreadScheduler } from './release.js';
 import { findUnreadGuard, findUnreadOwnerCheck } from './reply.js';
 import { completeWitness, type Runs } from './runs.js';
-import { findRelayedValue, findUnreadOperand } from './values.js';
+import { findRelayedValue, findUnreadOperand, findUnreadOptions } from './values.js';
 
 interface FactCheck {
   readonly find: (runs: Runs) => Located | undefined;
+  /** Finds code that plainly serves to make the fact untrue, and is assumed to succeed. */
+  readonly assumed?: Pick<FactCheck, 'caveat' | 'find'>;
   /** What the lock rests on if the fact is a guess. */
   readonly caveat: Caveat;
   /** True if the fact says that something does not happen, or not in time. A run that was cut cannot show that. */
@@ -26,7 +30,13 @@ interface FactCheck {
 }
 
 const CHECKS: Readonly<Record<Fact, FactCheck>> = {
-  refusalIgnored: { find: findUnreadGuard, caveat: 'refusalNotFollowed', needsWholeRun: true },
+  optionsRead: { find: findUnreadOptions, caveat: 'optionsNotRead', needsWholeRun: false },
+  refusalIgnored: {
+    find: findUnreadGuard,
+    caveat: 'refusalNotFollowed',
+    assumed: { find: findOpaqueHandling, caveat: 'refusalHandled' },
+    needsWholeRun: true,
+  },
   lossIgnored: { find: findUnreadGuard, caveat: 'lossNotFollowed', needsWholeRun: true },
   ownerUnchecked: { find: findUnreadOwnerCheck, caveat: 'lossNotFollowed', needsWholeRun: false },
   // The work is over by then, so no obligation depends on it.
@@ -48,11 +58,13 @@ export function findGuess(
   const { hasThreads } = lock.baselineTrace.context;
   for (const fact of [...listFactsOf(violation), ...(witness.facts ?? [])]) {
     // Go, Java and Python have no gaps for guesses, and assume that an unread guard works.
-    if (hasThreads && fact !== 'refusalIgnored') continue;
-    const { find, caveat, needsWholeRun } = CHECKS[fact];
+    if (hasThreads && fact !== 'refusalIgnored' && fact !== 'optionsRead') continue;
+    const { find, assumed, caveat, needsWholeRun } = CHECKS[fact];
     const runs = completeWitness(fact, lock, witness);
-    const guess = find(runs);
-    if (guess) return { name: hasThreads ? 'refusalHandled' : caveat, site: localSite(guess) };
+    const handling = assumed?.find(runs);
+    if (assumed && handling) return { name: assumed.caveat, site: localSite(handling) };
+    const guess = find(runs) ?? (hasThreads ? undefined : findIdleCommands(runs));
+    if (guess) return { name: hasThreads && assumed ? assumed.caveat : caveat, site: localSite(guess) };
     const cut = needsWholeRun && !hasThreads && (findCut(runs) ?? findCutAcquire(lock));
     if (cut) return { name: BASES[caveat].kind === 'gap' ? 'restNotFollowed' : caveat, site: localSite(cut) };
   }

@@ -40,7 +40,7 @@ function findMisreading({ path, work, release, hasFailed }: Course): Guess | und
   const isAllWork = (guesses: readonly Guess[]): boolean =>
     work.every(({ site }) => site === keyState.acquire.site || guesses.some((guess) => guess.site === site));
   const deciding = trace.run.guesses.filter(
-    (guess) => guess.kind === 'relay' || listBranchesOn(guess, trace).length > 0,
+    (guess) => guess.kind === 'relay' || !!guess.called || listBranchesOn(guess, trace).length > 0,
   );
   if (!(release || hasFailed) || deciding.length === 0 || !isAllWork(deciding)) return undefined;
   const informed = listInformed(trace, runContended(path).trace);

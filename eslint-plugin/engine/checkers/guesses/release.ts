@@ -1,21 +1,19 @@
 /** The guesses behind "nothing releases the lock", "nothing stops the timer" and "the release comes too early". */
-import { callStack, hasSameCalls, type Located } from '../../explore/call-stack.js';
+import { hasSameCalls, type Located } from '../../explore/call-stack.js';
 import { isSettled } from '../../explore/trace-queries.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
 import { hasFresh, isCallResult, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
-import { resultShapeOf } from '../../knowledge/result-wrappers.js';
 import { runContended } from '../../lock/contended-run.js';
 import { promiseUseOf } from '../../lock/promise-use.js';
-import type { Command } from '../../models/redis/server.js';
-import { lastName } from '../../syntax.js';
 import { carriesLock } from '../exits/handover.js';
 import { findReleaseInStep } from '../section/section.js';
+import { findUnreadCaller, isKnownWrapper, listReachable } from './handed-functions.js';
 import { findRememberedReply } from './receivers.js';
 import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.js';
 
 /** Unread code may release a lock that it is given. It may also be what has made the run take the holder for a refused request. */
-export const findUnreadReleaser = (runs: Runs): Guess | undefined =>
+export const findUnreadReleaser = (runs: Runs): Located | undefined =>
   findRecipient(runs) ?? findMisreadReply(runs);
 
 /** Work that gets the token on the releasing path too does not release it. */
@@ -34,7 +32,7 @@ function findRecipient({ usual, faulted, lock: { keyState } }: Runs): Guess | un
   );
 }
 
-function findMisreadReply({ usual, faulted, lock }: Runs): Guess | undefined {
+function findMisreadReply({ usual, faulted, lock }: Runs): Located | undefined {
   const failing = faulted.events.filter(({ kind }) => kind === 'call')[(faulted.plan.failingCall ?? 0) - 1];
   const isTakenToLeak = ({ id, value }: Branch): boolean =>
     usual === faulted || usual.run.branches.every((other) => other.id !== id || other.value !== value);
@@ -56,27 +54,16 @@ function findMisreadReply({ usual, faulted, lock }: Runs): Guess | undefined {
 export function findUnreadScheduler({ faulted, lock: { keyState, uses } }: Runs): Guess | undefined {
   const release = findReleaseInStep(faulted, keyState, uses);
   const caller = release && findUnreadCaller(release, keyState.acquire);
-  if (!caller) return undefined;
+  if (!release || caller?.kind !== 'call') return undefined;
   const tasks = caller.inputs
     .flatMap(leavesOf)
     .filter((input) => input.kind === 'function' || isCallResult(input));
-  const { callee } = faulted.events[caller.eventIndex] ?? {};
-  const isKnown = callee?.kind === 'unknown' && !!resultShapeOf(callee.module, lastName(caller.site));
-  const mayRegister = !isKnown && faulted.events.slice(release.eventIndex).some(isSettled);
+  const mayRegister = !isKnownWrapper(caller) && faulted.events.slice(release.eventIndex).some(isSettled);
   return promiseUseOf(caller.site) === 'awaited' && tasks.length === 1 && !mayRegister ? undefined : caller;
-}
-
-/** The call of unread code in whose callback something runs, unless the acquire runs in that callback too. */
-export function findUnreadCaller(inner: Pick<Located, 'activation'>, acquire: Command): Guess | undefined {
-  const shared = callStack(acquire).map(({ fn }) => fn);
-  const callbacks = callStack(inner).filter(({ repeat, fn }) => repeat && !shared.includes(fn));
-  return inner.activation.run.guesses.find(
-    ({ kind, site }) => kind === 'call' && callbacks.some((call) => call.site === site),
-  );
 }
 
 /** Unread code that is given a timer may stop it. */
 export const findTimerRecipient = ({ faulted }: Runs): Guess | undefined =>
-  faulted.run.guesses.find(({ inputs }) =>
-    inputs.some((input) => input.kind === 'unknown' && input.name === 'timer'),
+  faulted.run.guesses.find((guess) =>
+    listReachable(guess).some((input) => input.kind === 'unknown' && input.name === 'timer'),
   );

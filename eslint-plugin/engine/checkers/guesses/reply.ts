@@ -1,17 +1,19 @@
 /** "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. */
 import { callStack, listSites, type Located } from '../../explore/call-stack.js';
 import type { Trace } from '../../explore/trace.js';
-import { restsOn, type Guess, type Value } from '../../interpreter/values.js';
-import { returnsNormally } from '../../knowledge/logging.js';
+import type { Activation } from '../../interpreter/scope.js';
+import { isParameter, restsOn, somePart, type Guess, type Value } from '../../interpreter/values.js';
+import { isLogMethod, returnsNormally } from '../../knowledge/logging.js';
 import { isSameKey } from '../../lock/key.js';
-import { isDiscarded } from '../../lock/promise-use.js';
+import { isDetached, isDiscarded } from '../../lock/promise-use.js';
 import { triesToRelease } from '../../lock/uses.js';
 import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
+import { listIdleFunctions } from './handed-functions.js';
 import { findRememberedReply } from './receivers.js';
 import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.js';
 
-export function findUnreadGuard(runs: Runs): Guess | undefined {
+export function findUnreadGuard(runs: Runs): Located | undefined {
   const { usual, faulted, offence, refusal, lock } = runs;
   const followsReply = ({ eventIndex }: Guess): boolean => eventIndex > refusal;
   const informed = listInformed(faulted, usual).filter(followsReply);
@@ -23,13 +25,15 @@ export function findUnreadGuard(runs: Runs): Guess | undefined {
         (informed.includes(guess) || usual.run.branches.some((other) => other.site === site)),
     );
   const mayStop = (guess: Guess): boolean =>
-    guess.eventIndex <= offence &&
+    (guess.eventIndex <= offence || ordersCallbacks(guess, faulted)) &&
     (informed.includes(guess)
-      ? mayThrow(guess, runs) || onlyValidates(guess, faulted)
+      ? mayThrow(guess, runs) || onlyValidates(guess, faulted) || isPassedOn(guess, faulted)
       : mayThrow(guess, runs) && standsForThrow(guess, faulted)) &&
     wouldSkipOffence(guess, runs);
   const guard =
-    [...informed, ...exclusive].find((guess) => decides(guess) || mayStop(guess)) ??
+    [...informed, ...exclusive].find(
+      (guess) => decides(guess) || mayStop(guess) || tellsWrapper(guess, runs),
+    ) ??
     findRememberedReply(faulted, usual, ({ eventIndex }) => refusal < eventIndex && eventIndex <= offence) ??
     usual.run.guesses.find((guess) => startsAcquireAndWork(guess, runs) || makesCallback(guess, runs));
   if (guard) return guard;
@@ -49,6 +53,10 @@ export function findUnreadGuard(runs: Runs): Guess | undefined {
     kind === 'relay' || inputs.some((input) => input.kind === 'promise');
   return isInCallback ? informed.find(getsPendingReply) : undefined;
 }
+
+/** The run calls both methods of `createGate({ acquire() { … }, release() { … } })` at once, but unread code may wait for the first one's reply. */
+const ordersCallbacks = ({ kind, site }: Guess, { run }: Trace): boolean =>
+  kind === 'relay' && run.guesses.some((call) => call.site === site && !!call.called?.[1]);
 
 /** True for the unread `bracket(() => acquire(id), () => work(id))`, which may start the work only after a success. */
 function startsAcquireAndWork({ kind, inputs, site }: Guess, { lock }: Runs): boolean {
@@ -87,17 +95,57 @@ export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Located 
     faulted.commands.some(
       ({ args, eventIndex }) => eventIndex < offence && args.some((arg) => restsOn(arg, guess)),
     );
+  const getsKey = ({ inputs }: Guess): boolean =>
+    inputs.flatMap((input) => (input.kind === 'list' ? input.items : input)).some(isKey);
+  // A function that only reads does not count as lock code, so any that is waited for may be the check.
+  const mayRunCheck = (guess: Guess): boolean =>
+    !isDetached(guess.site) && listIdleFunctions(guess).length > 0;
   return faulted.run.guesses.find(
     (guess) =>
       guess.eventIndex < offence &&
-      guess.inputs.flatMap((input) => (input.kind === 'list' ? input.items : input)).some(isKey) &&
-      (asksItself(guess) || leadsToCommand(guess)),
+      (mayRunCheck(guess) || (getsKey(guess) && (asksItself(guess) || leadsToCommand(guess)))),
   );
 }
 
-const mayThrow = ({ kind, eventIndex }: Guess, { faulted: { events }, offence }: Runs): boolean =>
-  kind === 'relay' ||
-  (kind === 'call' && eventIndex !== offence && !returnsNormally(events[eventIndex]?.name ?? ''));
+function mayThrow(guess: Guess, { faulted: { events }, offence }: Runs): boolean {
+  const { kind, eventIndex, called, site } = guess;
+  if (kind === 'relay') return true;
+  if (eventIndex === offence || isLogMethod(lastName(site))) return false;
+  // Whatever its name, such a call may decide whether a function runs.
+  if (called?.length || listIdleFunctions(guess).length > 0) return true;
+  return kind === 'call' && !returnsNormally(events[eventIndex]?.name ?? '');
+}
+
+/** True for `return tracer.tag(reply)`. It is taken for a log by its name, but the caller may test its result. */
+const isPassedOn = (guess: Guess, { events }: Trace): boolean =>
+  guess.kind === 'result' &&
+  !isLogMethod(lastName(guess.site)) &&
+  events.some(
+    ({ kind, values }) =>
+      (kind === 'return' || kind === 'write') && values.some((one) => restsOn(one, guess)),
+  );
+
+/** True for `bail(error)` in `await retry(async (bail) => …)`. The wrapper has supplied that function, and may throw because it was called. */
+function tellsWrapper(guess: Guess, runs: Runs): boolean {
+  const { events, run } = runs.faulted;
+  const { site, callee } = events[guess.eventIndex] ?? {};
+  if (site !== guess.site || !callee) return false;
+  const isSuppliedTo = ({ inputNames }: Activation): boolean =>
+    somePart(
+      callee,
+      (part) => part.kind === 'unknown' && isParameter(part) && !!inputNames?.has(part.name || 'options'),
+      holderOf,
+    );
+  const callback = callStack(guess).find(isSuppliedTo);
+  const wrapper = run.guesses.find(({ called, site: call }) => called && call === callback?.site);
+  const isWorkAfter = events
+    .slice(callback?.endedAt ?? Infinity, runs.offence + 1)
+    .some(({ kind }) => kind === 'call' || kind === 'command' || kind === 'return');
+  return !!wrapper && !isDetached(wrapper.site) && isWorkAfter && wouldSkipOffence(wrapper, runs);
+}
+
+const holderOf = (value: Value): readonly Value[] | null =>
+  value.kind === 'unknown' && value.origin === 'member' ? value.from : null;
 
 /** True for `schema.parse(reply);`. A conversion or a constructor whose result is dropped can only be there to throw. */
 const onlyValidates = ({ kind, site }: Guess, { events }: Trace): boolean =>

@@ -11,6 +11,7 @@ import { listWork, mayChangeData } from '../../lock/work.js';
 import { once } from '../../memoize.js';
 import type { Witness } from '../context.js';
 import { isAwaitedChange } from '../excludes/refusal.js';
+import { listReachable } from './handed-functions.js';
 
 export interface Runs extends Required<Omit<Witness, 'facts'>> {
   readonly lock: KeyOnPath;
@@ -68,7 +69,7 @@ const MAX_DEPTH = 4;
 
 /** Leaves out the ids of symbolic values, which change with each round of a loop. */
 const describeInputs = once((guess: Guess): string => {
-  const { inputs, kind, site } = guess;
+  const { kind, site } = guess;
   const parts: string[] = [];
   const note = (part: Value): boolean => {
     parts.push(
@@ -84,7 +85,8 @@ const describeInputs = once((guess: Guess): string => {
   const mayWait = kind === 'result' || (kind === 'call' && promiseUseOf(site) === 'awaited');
   const open = (part: Value): Iterable<Value> | null =>
     mayWait && part.kind === 'promise' ? [part.value] : listContents(part);
-  for (const input of [...inputs, ...listAssigned(guess)]) somePart(input, note, open, MAX_DEPTH);
+  for (const input of [...listReachable(guess), ...listAssigned(guess)])
+    somePart(input, note, open, MAX_DEPTH);
   return parts.join();
 });
 

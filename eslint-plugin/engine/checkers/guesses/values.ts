@@ -1,6 +1,8 @@
-/** "The value is fixed" and "the release gets another value" are guesses if that value has come out of unread code. */
+/** An argument that cannot be read may contain anything: a unique token, the acquire's value, or an NX. */
 import { initialValue } from '../../explore/commands.js';
 import { leavesOf, restsOn, type Guess } from '../../interpreter/values.js';
+import { hasUnreadOption, spreadsUnreadOptions } from '../../models/redis/arguments.js';
+import type { Command } from '../../models/redis/server.js';
 import type { Runs } from './runs.js';
 
 export const findRelayedValue = ({ lock }: Runs): Guess | undefined => {
@@ -18,3 +20,10 @@ export const findUnreadOperand = ({ faulted, operands }: Runs): Guess | undefine
       operands.some(([own, other]) => own.id !== other.id && restsOn(own, guess) !== restsOn(other, guess))
     );
   });
+
+/** The frontends of Go, Java and Python read a client's options themselves. */
+export function findUnreadOptions({ lock, usual }: Runs): Command | undefined {
+  const { acquire } = lock.keyState;
+  const isUnread = spreadsUnreadOptions(acquire) || (!usual.context.hasThreads && hasUnreadOption(acquire));
+  return isUnread ? acquire : undefined;
+}

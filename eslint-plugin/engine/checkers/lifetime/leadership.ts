@@ -11,7 +11,7 @@ import { hasEffect } from '../../lock/uses.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { lastName } from '../../syntax.js';
-import { findUnreadCaller } from '../guesses/release.js';
+import { findUnreadCaller } from '../guesses/handed-functions.js';
 import { makerOf } from '../spares-successor/token-sources.js';
 import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.js';
 

@@ -23,7 +23,7 @@ import { someInput } from '../../models/databases/queries.js';
 import { causes, type Command, type KeyState } from '../../models/redis/server.js';
 import { contains, lastName } from '../../syntax.js';
 import type { KeyContext } from '../context.js';
-import { listOpaqueTests } from '../excludes/opaque-guards.js';
+import { listOpaqueTests } from '../guesses/opaque-tests.js';
 import { findGuess } from '../guesses/index.js';
 import { findUnreadGuard } from '../guesses/reply.js';
 import { completeWitness } from '../guesses/runs.js';

@@ -14,7 +14,7 @@ import {
   lastName,
   type Node,
 } from '../../syntax.js';
-import { isMethodOfReply } from '../excludes/opaque-guards.js';
+import { isMethodOfReply } from '../guesses/opaque-tests.js';
 import { replayWithFault } from './replays.js';
 import { acquireSite, isUnderLock, openSection, type Section } from './section.js';
 

@@ -2,9 +2,11 @@
 import { keyOfName, nameOfKey } from '../../interpreter/keys.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
 import { keywordOfCondition, SET_OPTIONS } from '../../knowledge/clients.js';
-import { commandSpec, isModelledCommand } from '../../knowledge/commands.js';
-import { isClientName } from '../../knowledge/vocabulary.js';
+import { commandSpec, isModelledCommand, TTL_OPTIONS } from '../../knowledge/commands.js';
+import { unitInName } from '../../knowledge/durations.js';
+import { isClientName, isDurationName } from '../../knowledge/vocabulary.js';
 import { isResultDiscarded, lastName, type Node } from '../../syntax.js';
+import type { Command } from './server.js';
 
 export interface RawCommand {
   readonly name: string;
@@ -60,6 +62,27 @@ export const hasCustomNxOption = ([, , options]: readonly Value[]): boolean =>
 export const hasNxOption = (args: readonly Value[]): boolean =>
   flatten(args.slice(2)).some((arg) => wordOf(arg) === 'NX');
 
+/** True for `set(key, token, ...OPTIONS)`, if the run has seen no NX and does not know that list. */
+export const spreadsUnreadOptions = (command: Command): boolean =>
+  isPlainSet(command) && command.activation.run.openSpreads.has(command.site);
+
+/** True if such a SET has an unknown value in the place of a keyword. A wrapper's `set(key, value, ttl)` has none. */
+export const hasUnreadOption = (command: Command): boolean =>
+  isPlainSet(command) &&
+  command.args.some((arg, index, args) => index > 1 && !takesAmount(args[index - 1]) && mayBeOption(arg));
+
+const isPlainSet = ({ name, effects }: Command): boolean =>
+  name === 'set' && effects.some(({ kind }) => kind === 'write');
+
+const takesAmount = (word: Value | undefined): boolean =>
+  word === TTL_OF_UNKNOWN_UNIT || TTL_OPTIONS.has(wordOf(word));
+
+const mayBeOption = (value: Value): boolean =>
+  value.kind === 'unknown' &&
+  (value.origin !== 'computed' || !!value.guess) &&
+  !isDurationName(value.name) &&
+  !unitInName(value.name);
+
 const isOff = (value: Value): boolean => value.kind === 'constant' && !value.value;
 
 /** A wrapper may spell a client's option in its own case. */
@@ -68,7 +91,9 @@ const OPTIONS_IN_ANY_CASE = new Map([...SET_OPTIONS].map(([name, option]) => [na
 /** Converts any client's option object to Redis keywords. */
 function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
   const isOpen =
-    options.open || [...options.properties.keys()].some((name) => keyOfName(name).kind !== 'constant');
+    options.open ||
+    !!options.spread ||
+    [...options.properties.keys()].some((name) => keyOfName(name).kind !== 'constant');
   const hidden = isOpen ? [unknown(`options of ${options.id}`, 'parameter', { name: 'options' })] : [];
   const groups = [...options.properties].map(([name, value]): Value[] => {
     if (isOff(value)) return [];

@@ -205,6 +205,10 @@ const hasUnknownArity = ({ args, written, callStack, activation }: Command): boo
     return (
       value.kind === 'unknown' &&
       (isListItem(value) ||
+        // An unknown value in the place of the count of keys may be an object with the keys and the arguments.
+        (index === 1 && written.length === 2) ||
+        // The result of unread code may be a list, which a client spreads.
+        !!value.guess ||
         isDropped ||
         defaultsToList(value, activation) ||
         /(?:arg[sv]|arguments|keys|params|values)$/i.test(value.name))

@@ -1,5 +1,5 @@
 /** Tells a run that leaks its key from one that keeps it for a reason, and from one that cannot happen. */
-import { takesRefusedSide } from '../../checkers/excludes/opaque-guards.js';
+import { takesRefusedSide } from '../../checkers/guesses/opaque-tests.js';
 import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
 import type { Section } from '../../checkers/section/section.js';
 import { callsBelow } from '../../explore/call-stack.js';

@@ -1,20 +1,27 @@
 /** Recognises the tests of a reply that a run cannot evaluate. */
-import { callStack } from '../../explore/call-stack.js';
 import { isFlippedIn, listTestsOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch, TraceEvent } from '../../interpreter/run.js';
-import { isAcquireName } from '../../knowledge/vocabulary.js';
 import { runContended, type ContendedRun } from '../../lock/contended-run.js';
 import type { Command } from '../../models/redis/server.js';
-import { contains, functionName } from '../../syntax.js';
-import type { KeyContext, LockContext } from '../context.js';
+import type { KeyContext } from '../context.js';
+import type { Runs } from './runs.js';
 
-/** True if a condition on the reply could not be evaluated, as in `reply.equalsIgnoreCase("ok")`. The program does test it. */
-export const hasOpaqueTest = (command: Command, trace: Trace): boolean =>
-  listOpaqueTests(command, trace).length > 0;
-
+/** The conditions on a reply that could not be evaluated, as in `reply.equalsIgnoreCase("ok")`. */
 export const listOpaqueTests = ({ reply, eventIndex }: Command, trace: Trace): Branch[] =>
   reply?.kind === 'reply' ? listTestsOf(reply, trace).filter((test) => test.eventIndex > eventIndex) : [];
+
+/** The acquire, if the program handles its reply in a way that the run has guessed at, as by waiting until other code wakes it. */
+export function findOpaqueHandling({ lock }: Runs): Command | undefined {
+  const { baselineTrace, keyState } = lock;
+  const { trace, replyEscapes } = runContended(lock);
+  const isTested = [baselineTrace, trace].some((run) => {
+    const attempt = run.commands[keyState.acquire.number];
+    return !!attempt && listOpaqueTests(attempt, run).length > 0;
+  });
+  const isWoken = trace.run.scheduler.assumedWakeups > baselineTrace.run.scheduler.assumedWakeups;
+  return replyEscapes || isTested || isWoken ? keyState.acquire : undefined;
+}
 
 /** The branches of a refused request on a value that external code made for it alone, as in `(reply ? ok() : err()).isErr()`. */
 function listTestsOfWrappedOutcome({ trace, eventsIfAcquired, eventsIfRefused }: ContendedRun): Branch[] {
@@ -41,17 +48,3 @@ export function takesRefusedSide(acquire: Command, path: Trace, context: KeyCont
 /** True for a method of the reply that has no model, as in `Optional.ofNullable(reply).orElseThrow()`. */
 export const isMethodOfReply = ({ kind, self }: TraceEvent, { reply }: Command): boolean =>
   kind === 'call' && reply?.kind === 'reply' && self === reply;
-
-/** In `createGateway({ acquire() { … }, release() { … } })`, external code decides what follows a refusal. */
-export const isCalledExternally = (acquire: Command): boolean =>
-  callStack(acquire).some(
-    ({ fn, site }) =>
-      fn?.parent.type === 'Property' &&
-      site?.type === 'CallExpression' &&
-      contains(site, fn) &&
-      isAcquireName(functionName(fn)),
-  );
-
-/** True if a refused request awaits a promise that only external code settles. */
-export const isWokenExternally = ({ baselineTrace, contended }: LockContext): boolean =>
-  contended.trace.run.scheduler.assumedWakeups > baselineTrace.run.scheduler.assumedWakeups;
