@@ -106,7 +106,7 @@ describe('the reply of an acquire', () => {
       UNREAD_GUARD,
     ],
     'goes to a response, and a database is asked': [
-      ship(`kit.write(await ${TAKE}); if (!(await kit.find(id))) return;`),
+      ship(`kit.write(await ${TAKE}); if (!(await db.find(id))) return;`),
       /^wrong;/,
     ],
     'goes to a map that looks like a client': [
@@ -124,7 +124,7 @@ describe('the reply of an acquire', () => {
     'chooses such a call, after which the callback works': [
       ship(
         '',
-        `await retry(async (bail) => { if (!(await ${TAKE})) { bail(new Error()); note(); } ${WORK.replace('load', 'save')} });`,
+        `await retry(async (bail) => { if (!(await ${TAKE})) { bail(new Error()); console.warn(); } ${WORK.replace('load', 'save')} });`,
       ),
       /^wrong;/,
     ],
