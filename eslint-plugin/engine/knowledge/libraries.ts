@@ -46,6 +46,8 @@ export interface LockLibrary {
   readonly clientFirst: boolean;
   readonly releases: readonly string[];
   readonly extends: readonly string[];
+  /** Those of the two that take the key and the token instead of a handle, and then the TTL. */
+  readonly byToken?: readonly string[];
   /** Methods that delete the lock regardless of its owner. */
   readonly forces: readonly string[];
   /** Methods that return whether the caller, or any client, holds the lock. */
@@ -147,8 +149,9 @@ export const LIBRARIES: readonly LockLibrary[] = [
     acquires: { acquire: handle('throws'), using: SECTION },
     key: { option: 'key' },
     ttl: { option: 'ttl' },
-    releases: ['release'],
-    extends: ['extend'],
+    releases: ['release', 'delIfMatch'],
+    extends: ['extend', 'extendIfMatch'],
+    byToken: ['delIfMatch', 'extendIfMatch'],
     token: 'value',
     lost: 'false',
     reportsLoss: false,

@@ -3,6 +3,7 @@ import { callValue } from '../calls.js';
 import { fulfilled, pending, reject, rejected, rejectOnThrow, resolve, whenReady } from '../promises.js';
 import {
   constant,
+  isCallResult,
   listOf,
   nativeFunction,
   plainObject,
@@ -64,7 +65,7 @@ function gather(
     else resolve(run, next, all);
   };
   if (left === 0) resolve(run, next, list);
-  for (const [index, item] of list.items.entries())
+  const wait = (item: Value, index: number): void => {
     whenReady(run, item, (state, value) => {
       if (decisive.includes(state)) (state === 'rejected' ? reject : resolve)(run, next, value);
       else {
@@ -72,6 +73,14 @@ function gather(
         if (--left === 0) conclude();
       }
     });
+  };
+  for (const [index, item] of list.items.entries())
+    // An unknown rival in a race, such as the promise of a cancellation, is pending. So it takes as long as unread work does.
+    if (decisive.includes('fulfilled') && item.kind === 'unknown' && !isCallResult(item))
+      run.scheduler.afterWork(() => {
+        wait(item, index);
+      });
+    else wait(item, index);
   return next;
 }
 

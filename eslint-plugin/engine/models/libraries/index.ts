@@ -9,6 +9,7 @@ import {
   constant,
   fresh,
   NULL,
+  propertyIn,
   TRUE,
   truth,
   UNDEFINED,
@@ -100,8 +101,10 @@ export class Libraries {
     if (library.forces.includes(name)) return this.force(library, call);
     if (!changesLease(library, name)) return undefined;
     const operation = library.releases.includes(name) ? 'delete' : 'extend';
+    if (library.byToken?.includes(name)) return this.byToken(library, operation, call, args);
     const lease =
       [args[0], self].map((of) => of && this.leases.get(of.id)).find(Boolean) ??
+      this.leaseOfCopy(library, args[0]) ??
       (library.isThreadOwned ? this.leaseAt(this.server.find(keyOf(library, call))) : undefined);
     if (lease) return lease.perform(operation, call);
     // The runtime accepts the null of a refused acquire, and sends nothing for it.
@@ -109,7 +112,9 @@ export class Libraries {
     if (held && scope.run.isMissing(held)) return operationResult(library, operation, false, call);
     const key = self && this.refused.get(self.id);
     if (key && operation === 'delete') return this.releaseNothing(library, key, call);
-    return library.clientFirst && args.length > 2 ? this.byToken(library, operation, call) : undefined;
+    return library.clientFirst && args.length > 2
+      ? this.byToken(library, operation, call, args.slice(1))
+      : undefined;
   }
 
   /** Reads a property of a lease's abort signal; undefined for any other value. */
@@ -162,6 +167,13 @@ export class Libraries {
   private libraryOfHandle({ id }: Value, name: string): LockLibrary | undefined {
     const library = this.leases.get(id)?.library;
     return library && changesLease(library, name) ? library : undefined;
+  }
+
+  /** The lease of a handle that the program has rebuilt around its token, as in `release({ key, value })`. */
+  private leaseOfCopy({ token }: LockLibrary, copy: Value | undefined): Lease | undefined {
+    const given = token && propertyIn(copy, token);
+    if (!token || !given) return undefined;
+    return [...this.leases.values()].find(({ handle }) => propertyIn(handle, token)?.id === given.id);
   }
 
   /** The holder's lease on a key. */
@@ -217,8 +229,13 @@ export class Libraries {
   }
 
   /** `releaseLease(client, key, token)` and `renewLease(client, key, token, ttlMs)`, for code that keeps its own token. */
-  private byToken(library: LockLibrary, kind: LeaseOperation, call: ExternalCall): Value {
-    const [, key = NULL, token = NULL, ttl = NULL] = call.args;
+  private byToken(
+    library: LockLibrary,
+    kind: LeaseOperation,
+    call: ExternalCall,
+    operands: readonly Value[],
+  ): Value {
+    const [key = NULL, token = NULL, ttl = NULL] = operands;
     const command = beginCommand(this.server, library, { ...call, args: [key, token] });
     if (this.server.isDown(command)) return outageResult(library, kind, call);
     const done = changeIfOwner(this.server, command, key, token, kind === 'delete' ? undefined : ttl);
