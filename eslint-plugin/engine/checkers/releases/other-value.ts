@@ -99,7 +99,8 @@ function judgeCheck(check: OwnerCheck, release: Command, trace: Trace): boolean 
   const isUnrelated = (made: Value, other: Value): boolean =>
     listCertainlyRandom(made).some((part) => !derivesFrom(other, part) && !isHandedOut(part, trace));
   if (isUnrelated(offered, stored)) return false;
-  const isForeign = isMadeOfInputs(offered) || offered.id === check.keyState.acquire.reply?.id;
+  const isImported = offered.kind === 'unknown' && offered.origin === 'import';
+  const isForeign = isImported || isMadeOfInputs(offered) || offered.id === check.keyState.acquire.reply?.id;
   return isOneRequest && isForeign && isUnrelated(stored, offered) ? false : null;
 }
 

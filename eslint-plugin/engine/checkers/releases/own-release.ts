@@ -142,11 +142,14 @@ function listSuccessfulCommands(hold: KeyOnPath): Command[] {
   // The run may have guessed its way past a comparison in the client.
   const isFailingCheck = (use: KeyUse | undefined): boolean =>
     !!use && readsValue(use.command) && failing.includes(use.command);
-  const isReleased = uses.some(
+  const release = uses.find(
     (use, index) =>
       hasEffect(use, 'delete') && !failing.includes(use.command) && !isFailingCheck(uses[index - 1]),
   );
-  return isReleased ? uses.map(({ command }) => command) : [];
+  if (!release) return [];
+  // That a later entry frees the key does not mend the holder's own release.
+  const isMended = isOfHolder(release.command, hold);
+  return uses.flatMap(({ command }) => (isMended || !failing.includes(command) ? command : []));
 }
 
 /** A path may rest on a wrong guess, such as an empty token, so a release is reported only if it fails on every path. */

@@ -113,9 +113,10 @@ const newCollection =
     return { kind: 'collection', id, type, entries, open };
   };
 
-/** Converts a reply, which becomes a constant if all its variants convert alike. */
+/** Converts an id with letters, such as a UUID, and a reply, which becomes a constant if all its variants convert alike. */
 const toNumber: Global = ([value], { scope }) => {
   const known = value && scope.run.refine(value);
+  if (known?.kind === 'fresh' && known.isText && !known.guess) return constant(NaN);
   if (known?.kind !== 'reply') return undefined;
   const [first, ...others] = new Set(known.variants.map(Number));
   return others.length === 0 ? constant(first) : known;
