@@ -1,7 +1,7 @@
 /** Classifies each key on the explored paths, and runs the checkers and then the monitor on those that are locks. */
 import { findOwnRuns } from './checkers/closed-functions.js';
 import type { KeyContext } from './checkers/context.js';
-import { checkOrdering, findOtherPaths } from './checkers/every-path.js';
+import { checkOrdering, findOtherPaths, findUnreleasedKeys } from './checkers/every-path.js';
 import { checkCallerOfClosed, runCheckers } from './checkers/index.js';
 import { decideLifetimes } from './checkers/lifetime/index.js';
 import { checkOwnReleases } from './checkers/releases/own-release.js';
@@ -60,10 +60,11 @@ export function checkPaths(
 /** Runs the checkers that see each path of a lock. @returns the paths that have a finding and are not among `keys` */
 function checkEveryPath(keys: readonly ClassifiedKey[], collector: FindingCollector): ClassifiedKey[] {
   const others = findOtherPaths(keys);
+  const unreleased = findUnreleasedKeys(keys);
   const earlier = collector.sightings.length;
   const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
   checkTwoRequests([...keys.filter(isLock), ...others.filter(releaseOf)].map(contextFor));
-  checkOrdering([...keys.filter(isLock), ...others].map(contextFor));
+  checkOrdering([...keys.filter(isLock), ...others].map(contextFor), unreleased.map(contextFor));
   const reported = new Set(collector.sightings.slice(earlier).map(({ keyState }) => keyState));
-  return others.filter(({ keyState }) => reported.has(keyState));
+  return [...others, ...unreleased].filter(({ keyState }) => reported.has(keyState));
 }

@@ -5,6 +5,7 @@
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../classify/index.js';
 import { isOtherWriteOfScript } from '../classify/script-writes.js';
+import { localSite } from '../explore/sites.js';
 import { keyOnPath } from '../lock/key-on-path.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { sharedPattern } from '../models/redis/keys.js';
@@ -41,16 +42,29 @@ const FOR_READABLE_LOCK = [
   checkTtlUnit,
 ];
 
-export function checkOrdering(paths: readonly KeyContext[]): void {
+/** @param unreleased the keys that would be locks if they had a release */
+export function checkOrdering(paths: readonly KeyContext[], unreleased: readonly KeyContext[]): void {
   const sections = paths.filter(({ keyState }) => !isAcquiredElsewhere(keyState)).map(openSection);
   const readable = sections.filter(({ keyState }) => keyState.acquire.library !== OPAQUE_WRAPPER);
   for (const check of FOR_ANY_LOCK) sections.forEach(check);
   for (const check of FOR_READABLE_LOCK) readable.forEach(check);
   const withFailures = [...readable, ...exploreErrorHandlers(readable)];
   withFailures.forEach(checkNestedAcquire);
-  checkNeverReleased(withFailures);
+  checkNeverReleased([...withFailures, ...unreleased.map(openSection)]);
   checkProcessExits(withFailures);
   checkLockOrder(sections);
+}
+
+/** The keys that are taken through a helper, and have no release. Each is confirmed in case a checker shows that it needs one. */
+export function findUnreleasedKeys(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+  return keys
+    .filter((key) => !isLock(key) && key.keyState.acquire.callStack.length > 1)
+    .filter(({ evidence: [first] }) => first?.name === 'noReleaseFound' || first?.name === 'leftToExpire')
+    .map((key) => ({
+      ...key,
+      verdict: 'confirmed',
+      evidence: [{ name: 'conditionalAcquire', site: localSite(key.keyState.acquire) }],
+    }));
 }
 
 /** The classifier skips a path that repeats a lock's call sites. Such a path shares that lock's verdict. */

@@ -18,7 +18,7 @@ export const isSetThroughHelper = (keyState: KeyState): boolean =>
   isSpecificPattern(keyState.pattern) && findHelperDepth(keyState) >= 0;
 
 /** The outermost call that is given the key, counted from the command; -1 if there is none. */
-const findHelperDepth = ({ acquire, key }: KeyState): number =>
+export const findHelperDepth = ({ acquire, key }: KeyState): number =>
   callStack(acquire).findLastIndex(({ args }) =>
     args
       .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))

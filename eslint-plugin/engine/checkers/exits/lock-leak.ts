@@ -11,7 +11,7 @@ import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, isInErrorHandler, isLoop, type Node } from '../../syntax.js';
 import type { Report } from '../context.js';
 import { describeOrder, isUnderLock, siteIn, type Section } from '../section/section.js';
-import { isWaitedFor } from '../section/waiting.js';
+import { isWaitedFor, mayBePace } from '../section/waiting.js';
 
 /** Reports a request that ends the process while it holds a lock which other paths release. */
 export function checkProcessExits(sections: readonly Section[]): void {
@@ -37,6 +37,20 @@ function describeProcessExit(section: Section): Report | undefined {
 
 export const describeEarlyExit = (site: Node, faultTrace: Trace, section: Section): Report | undefined =>
   excludesOthers(section) ? describeOrder(section, { defect: 'leavesLocked', site, faultTrace }) : undefined;
+
+/**
+ * The finding for a request that releases only if its work fails. A marker against duplicates does that too, but nobody waits for a
+ * marker. A key that is renewed may be meant to stay for the life of its process.
+ * @param failed the same request on the path that releases
+ */
+export function describeKeptOnSuccess(kept: Section, failed: Section): Report | undefined {
+  const { baselineTrace, keyState, uses } = kept;
+  const { owner } = failed;
+  if (!owner?.fn || !failed.baselineTrace.plan.failingCall || baselineTrace.context.hasThreads)
+    return undefined;
+  if (keyState.renews || uses.some(isHeartbeat) || mayBePace(kept) || !isWaitedFor(kept)) return undefined;
+  return describeOrder(failed, { defect: 'neverReleased', site: siteIn(owner, failed.keyState.acquire) });
+}
 
 /** @param failed the section in the run in which `call` fails */
 export function describeFailure(call: TraceEvent, failed: Section, section: Section): Report | undefined {

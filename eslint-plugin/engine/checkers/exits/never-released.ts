@@ -1,18 +1,23 @@
 /**
- * Reports a function that waits for a lock, works and never releases it, while other users of the key do. A key that is
- * meant to expire, such as a cooldown, is not waited for.
+ * Reports a function that waits for a lock, works and never releases it, although other users of the key do, or its helper is made for that. A key
+ * that is meant to expire, such as a cooldown, is not waited for.
  */
-import { commonCall, locateEvent } from '../../explore/call-stack.js';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
+import { callsBelow, commonCall, locateEvent } from '../../explore/call-stack.js';
 import { withLockBudget } from '../../explore/path.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { isSettled } from '../../explore/trace-queries.js';
+import type { Activation } from '../../interpreter/scope.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { runContended } from '../../lock/contended-run.js';
 import { areReadAlike, readKey } from '../../lock/key.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
+import { nodesWithin } from '../../syntax.js';
 import { queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
-import { waitsForLock } from '../section/waiting.js';
+import { mayBePace, waitsForLock } from '../section/waiting.js';
 import { isOwnershipPassedOn } from './handover.js';
+import { offersRelease } from './unused-token.js';
 
 export function checkNeverReleased(sections: readonly Section[]): void {
   for (const section of sections) {
@@ -27,7 +32,7 @@ export function checkNeverReleased(sections: readonly Section[]): void {
     const released = sections.filter((other) => other.release && areReadAlike(other.keyState, keyState));
     const [neighbour] = released;
     if (
-      !neighbour?.release ||
+      !(neighbour ?? borrowsMutex(section, holder, sections)) ||
       released.some((other) => other.keyState.acquire.callStack.includes(site)) ||
       mayBeReleasedLater(section, released) ||
       !withLockBudget(context, keyState, () => waitsForLock(section) && !isThrottled(section))
@@ -36,9 +41,23 @@ export function checkNeverReleased(sections: readonly Section[]): void {
     reportOrder(
       section,
       { defect: 'neverReleased', site },
-      { acquire: site, release: siteIn(neighbour.owner, neighbour.release) },
+      { acquire: site, release: neighbour?.release ? siteIn(neighbour.owner, neighbour.release) : null },
     );
   }
+}
+
+/** True if a key without any release is taken through a helper that offers one, or whose other keys are released. */
+function borrowsMutex(section: Section, holder: Activation, sections: readonly Section[]): boolean {
+  const { acquire, pattern } = section.keyState;
+  const { crossFile, hasThreads } = section.baselineTrace.context;
+  const mayRelease =
+    nodesWithin(holder.fn ?? holder.module.program, scanOf(holder.module).releaseCalls).length > 0 ||
+    fileWithPattern(crossFile?.released, pattern) !== null;
+  if (hasThreads || mayRelease || mayBePace(section)) return false;
+  return (
+    callsBelow(holder, acquire).some(offersRelease) ||
+    sections.some((other) => other.release && other.keyState.acquire.site === acquire.site)
+  );
 }
 
 /** True if the key or the token is handed on, or a function only releases the key and no holder calls it. */

@@ -5,17 +5,19 @@
  *     if (!token) return;
  *     await fulfil(id);
  *
- * A cool-down does not keep the value, and a marker that is undone after a failure uses it in its `catch`.
+ * A callback gets that value as an argument instead. A cool-down does not keep the value, and a marker that is undone after a failure uses it in its `catch`.
  */
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
+import { findHelperDepth } from '../../classify/cooldown.js';
 import { collectNames } from '../../classify/names.js';
 import { callsBelow, callStack, commonCall, locateEvent, siteWithin } from '../../explore/call-stack.js';
 import { comparesToken } from '../../explore/commands.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { isSettled, stepIndexOf } from '../../explore/trace-queries.js';
+import { identifiersIn } from '../../interpreter/facts.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { hasFresh, UNDEFINED } from '../../interpreter/values.js';
+import { hasFresh, isParameter, UNDEFINED, type Value } from '../../interpreter/values.js';
 import { isLogMethod } from '../../knowledge/logging.js';
 import { isAcquireName } from '../../knowledge/vocabulary.js';
 import { commandsOn, type KeyOnPath } from '../../lock/key-on-path.js';
@@ -27,6 +29,7 @@ import type { Command } from '../../models/redis/server.js';
 import {
   alwaysExits,
   ancestorsOf,
+  boundNames,
   childrenOf,
   contains,
   functionName,
@@ -58,15 +61,16 @@ export function findUnusedToken(path: KeyOnPath): Report | null {
   )
     return null;
   if (collectNames(path, []).marker || hasFresh(held.key) || isHandedOn(path)) return null;
-  const work = trace.events.slice(acquire.eventIndex).findLast(isSettled);
-  const keeper = work && findKeeper(work, path);
+  const events = trace.events.slice(acquire.eventIndex);
+  const work = events.findLast(isSettled);
+  const keeper = findCallback(events, path) ?? (work && findKeeper(work, path));
   if (!keeper || mayReleaseOnOtherPath(keeper, path) || !hasRelease(keeper, path)) return null;
-  const site = siteWithin(keeper.call, acquire);
+  const site = siteWithin(keeper.author, acquire);
   return {
     defect: 'neverReleased',
     site,
     home: site,
-    details: { acquire: siteIn(keeper.call, acquire), release: null },
+    details: { acquire: siteIn(keeper.author, acquire), release: null },
   };
 }
 
@@ -97,9 +101,10 @@ function isHandedOn(path: KeyOnPath): boolean {
   );
 }
 
-/** The call that both acquires and works. */
+/** The function that has the token or the handle, and does the work. */
 interface Keeper {
-  readonly call: Activation;
+  /** Its call or, for a callback, the call that acquires and has written it. */
+  readonly author: Activation;
   readonly fn: FunctionNode;
   /** Its variables that hold the token or the handle. */
   readonly names: readonly string[];
@@ -112,12 +117,37 @@ function findKeeper(work: TraceEvent, { baselineTrace, keyState }: KeyOnPath): K
     .flatMap(([name, value]) =>
       carriesLock(value, keyState, baselineTrace) && !call?.args.includes(value) ? name : [],
     );
-  return call?.fn && names.length > 0 ? { call, fn: call.fn, names } : null;
+  return call?.fn && names.length > 0 ? { author: call, fn: call.fn, names } : null;
+}
+
+/**
+ * The innermost callback that is given the lock and works. A cool-down may borrow a general helper, and omit that parameter or only test it. But
+ * a function that spells the key itself passes the lock on only to have it released.
+ */
+function findCallback(events: readonly TraceEvent[], { baselineTrace, keyState }: KeyOnPath): Keeper | null {
+  const acquirers = callStack(keyState.acquire);
+  const authorOf = (call: Activation | null): Activation | undefined =>
+    acquirers.find(({ fn }) => fn && call?.fn && contains(fn, call.fn));
+  const getsLock = (arg: Value | undefined): boolean => !!arg && carriesLock(arg, keyState, baselineTrace);
+  const work = events.filter(({ kind, callee }) => kind === 'call' && !isParameter(callee));
+  const call = work
+    .flatMap((event) => callStack(locateEvent(event)))
+    .find((each) => !acquirers.includes(each) && authorOf(each) && each.args.some(getsLock));
+  const author = call && authorOf(call);
+  if (!call?.fn || !author) return null;
+  const names = call.fn.params.flatMap((param, at) => (getsLock(call.args[at]) ? boundNames(param) : []));
+  const sender = authorOf(call.caller);
+  const isOfKeyUser = !!sender && acquirers.indexOf(sender) > Math.max(findHelperDepth(keyState), 0);
+  const mentioned = identifiersIn(call.fn.body);
+  const isForgotten = (name: string): boolean => !mentioned.has(name) && !name.startsWith('_');
+  return isOfKeyUser || (names.length > 0 && names.every(isForgotten))
+    ? { author, fn: call.fn, names }
+    : null;
 }
 
 /** True if code that this run has not taken may use the value, or if a function that has been given it had a choice. */
 function mayReleaseOnOtherPath(
-  { fn, names }: Keeper,
+  { author, fn, names }: Keeper,
   { baselineTrace: { run }, keyState: { acquire } }: KeyOnPath,
 ): boolean {
   const isOpen = (call: Node): boolean => !run.reachedCalls.has(call) && !isDeadCode(call);
@@ -132,7 +162,7 @@ function mayReleaseOnOtherPath(
     return !isLogMethod(lastName(user)) && !acquire.callStack.includes(user) && (isOpen(user) || hasChoice);
   };
   const calls = callStack(acquire);
-  const callers = calls.slice(calls.findIndex((call) => call.fn === fn));
+  const callers = calls.slice(calls.indexOf(author));
   return (
     mayUse(fn.body) ||
     callers.some((call) => call.fn && nodesWithin(call.fn, scanOf(call.module).releaseCalls).some(isOpen))
@@ -167,15 +197,17 @@ const isDeadCode = (node: Node): boolean =>
       inner.parent.body.some((earlier) => earlier.range[1] <= inner.range[0] && alwaysExits(earlier)),
   );
 
+/** True for the call of a helper whose file has a script that releases, or a release beside a function such as `lock`. */
+export const offersRelease = ({ fn, module }: Activation): boolean =>
+  listReleaseScripts(module.program).length > 0 ||
+  (isAcquireName(fn && functionName(fn)) && scanOf(module).releaseCalls.length > 0);
+
 /** True if the library or the helper offers a release, or the keeper's own file has one that no holder sends. */
-function hasRelease({ call, fn }: Keeper, path: KeyOnPath): boolean {
+function hasRelease({ author: call, fn }: Keeper, path: KeyOnPath): boolean {
   const { acquire } = path.keyState;
-  const offersRelease = ({ module }: Activation): boolean => listReleaseScripts(module.program).length > 0;
-  const isLockHelper = ({ fn: helper, module }: Activation): boolean =>
-    isAcquireName(helper && functionName(helper)) && scanOf(module).releaseCalls.length > 0;
   return (
     acquire.library !== null ||
-    callsBelow(call, acquire).some((helper) => offersRelease(helper) || isLockHelper(helper)) ||
+    callsBelow(call, acquire).some(offersRelease) ||
     nodesWithin(fn, scanOf(call.module).releaseCalls).some(isDeadCode) ||
     !!findUnsentRelease(
       call.module.program,

@@ -1,11 +1,19 @@
 /** Tells a lock that requests wait for from one that turns them away. Only in the second can the TTL be meant as a pause. */
+import { collectNames } from '../../classify/names.js';
 import { namesKey } from '../../explore/commands.js';
 import { flipBranch } from '../../explore/plan.js';
 import type { Trace } from '../../explore/trace.js';
 import { runContended } from '../../lock/contended-run.js';
 import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
+import { msOfTtl } from '../../models/redis/commands.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
 import { contains, isLoop, lastName } from '../../syntax.js';
+
+const MAX_PACE_MS = 5000;
+
+/** Requests may also wait for a key that expires within seconds, to space their calls of a service. */
+export const mayBePace = (lock: KeyOnPath): boolean =>
+  (!!lock.keyState.expiry && !(msOfTtl(lock.keyState.ttl) > MAX_PACE_MS)) || collectNames(lock, []).marker;
 
 /** True if this request or another one in the file waits for the lock. */
 export function isWaitedFor(lock: KeyOnPath): boolean {

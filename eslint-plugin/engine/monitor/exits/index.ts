@@ -1,6 +1,11 @@
 /** Every exit releases it: whichever way a request takes out of its section, the key is gone or other code can release it. */
-import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
-import { describeEarlyExit, describeFailure, findOtherExit } from '../../checkers/exits/lock-leak.js';
+import { carriesLock, isKeptInProcess, isOwnershipPassedOn } from '../../checkers/exits/handover.js';
+import {
+  describeEarlyExit,
+  describeFailure,
+  describeKeptOnSuccess,
+  findOtherExit,
+} from '../../checkers/exits/lock-leak.js';
 import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
 import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
 import { siteIn, type Section } from '../../checkers/section/section.js';
@@ -39,7 +44,10 @@ export const everyExitReleases: Invariant = (request) => {
   const { main, paths, distinctSections, neighbours } = request;
   if (main.keyState.acquire.library === OPAQUE_WRAPPER) return [];
   // A hold and a leadership outlive their request, so no exit has to release them. Their scenarios show how they end.
-  if (main.lifetime === 'hold' && !paths.some(canBeReleasedByOthers))
+  if (
+    main.lifetime === 'hold' &&
+    (!paths.some(canBeReleasedByOthers) || paths.some((path) => losesToken(path, main)))
+  )
     return [{ gap: 'endsHeld', path: main }];
   if (main.lifetime !== 'section') return [];
   if (main.release && runsAtExit(main.release) && !runsAtExit(main.keyState.acquire))
@@ -156,7 +164,13 @@ function judgeOpenSection({ main: path, paths, neighbours }: Request): Outcome[]
   const { release } = describeCourse(path);
   if (release && deletesRelayedKey(release, keyState))
     return [{ gap: 'releaseNotFollowed', path, site: localSite(release) }];
-  if (isOwnershipPassedOn(baselineTrace, keyState)) return [{ basis: 'callerReleases', path }];
+  const isPassedOn = (each: Section): boolean => isOwnershipPassedOn(each.baselineTrace, each.keyState);
+  if (paths.some(isPassedOn) && paths.some((each) => losesToken(each, path)))
+    return [{ gap: 'endsHeld', path }];
+  if (isPassedOn(path))
+    return [
+      isStoredForNobody(path, paths) ? { gap: 'handleNotFollowed', path } : { basis: 'callerReleases', path },
+    ];
   if (path.uses.some((use) => recordsResult(use, keyState, baselineTrace)))
     return [{ basis: 'keptOnPurpose', path }];
   const isReleasedByOthers =
@@ -167,9 +181,48 @@ function judgeOpenSection({ main: path, paths, neighbours }: Request): Outcome[]
     fileWithPattern(crossFile?.released, keyState.pattern) !== null ||
     !!isConfirmedByCaller?.(site);
   if (isReleasedByOthers && paths.some(canBeReleasedByOthers)) return [{ basis: 'callerReleases', path }];
-  if (isReleasedByOthers || paths.some(({ release }) => release))
-    return baselineTrace.stopped ? [] : [{ gap: 'endsHeld', path }];
+  const released = paths.find((other) => other.release);
+  if (isReleasedByOthers || released) {
+    const report =
+      released && !isReleasedByOthers && losesToken(path, path)
+        ? describeKeptOnSuccess(path, released)
+        : undefined;
+    return baselineTrace.stopped ? [] : [{ gap: 'endsHeld', path, report }];
+  }
+  const recipient = findRecipient(path);
+  if (recipient) return [{ gap: 'handoverNotFollowed', path, site: localSite(locateEvent(recipient)) }];
   return baselineTrace.run.isTruncated || expectsRelease(path) ? [] : [{ basis: 'leftToExpire', path }];
+}
+
+/** True if a library's handle stays in the project's own state, from which no caller gets it and no run has released it. */
+const isStoredForNobody = ({ baselineTrace: trace, keyState }: Section, paths: readonly Section[]): boolean =>
+  keyState.acquire.library !== null &&
+  isKeptInProcess(keyState, trace) &&
+  trace.stepResults.every(({ result }) => !carriesLock(result, keyState, trace)) &&
+  paths.every(({ uses }) => commandsWith(uses, 'delete').length === 0);
+
+/** The call of unread code that is given the token or the handle, and so may release the lock. */
+const findRecipient = ({ baselineTrace: trace, keyState }: Section): TraceEvent | undefined =>
+  trace.events
+    .slice(keyState.acquire.eventIndex)
+    .find(
+      ({ kind, values }) => kind === 'call' && values.some((value) => carriesLock(value, keyState, trace)),
+    );
+
+/** True for a path that returns with the key held, and has given its token to no other code. */
+function losesToken(path: Section, main: Section): boolean {
+  const { baselineTrace: trace, keyState } = path;
+  const { release, hasFailed } = describeCourse(path);
+  return (
+    !release &&
+    !hasFailed &&
+    !trace.stopped &&
+    trace.server.keyStates.includes(keyState) &&
+    !canBeReleasedByOthers(path) &&
+    !isOwnershipPassedOn(trace, keyState) &&
+    !isKeptInProcess(keyState, trace) &&
+    !contradictsAcquire(trace, keyState, main)
+  );
 }
 
 /** A key is not meant to expire if a timer keeps it alive, or if its function calls a release that then deletes nothing. */

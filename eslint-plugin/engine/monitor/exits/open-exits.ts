@@ -1,6 +1,6 @@
 /** Reads from the syntax by which statements a request can leave a critical section before its release. */
 import type { Section } from '../../checkers/section/section.js';
-import { callsBelow, siteWithin } from '../../explore/call-stack.js';
+import { callsBelow, callStack, siteWithin } from '../../explore/call-stack.js';
 import { once } from '../../memoize.js';
 import {
   alwaysExits,
@@ -23,12 +23,15 @@ export interface Stretch {
   readonly release: Node;
 }
 
-/** The lock's owner, and the inline callbacks through which it releases, as in `work().then(() => release())`. */
+/**
+ * The lock's owner, and the inline callbacks through which it releases, as in `work().then(() => release())`. A caller of the owner may
+ * have written them, as in `withLock(key, (done) => …)`.
+ */
 export function listStretches({ owner, release, keyState: { acquire } }: Section): Stretch[] {
   if (!owner?.fn || !release) return [];
-  const around = owner.fn;
+  const authors = callStack({ activation: owner }).flatMap(({ fn }) => fn ?? []);
   const callbacks = callsBelow(owner, release).filter(
-    ({ fn }) => fn?.parent.type === 'CallExpression' && contains(around, fn),
+    ({ fn }) => fn?.parent.type === 'CallExpression' && authors.some((author) => contains(author, fn)),
   );
   return [owner, ...callbacks].flatMap((call) => {
     const start = call === owner ? siteWithin(call, acquire).range[1] : 0;

@@ -1,15 +1,7 @@
 /** An assumption about callers or releases needs a project that has none. One that exists, and that no run has followed, is a gap. */
 import { BASES, callStack, isStartedSideBySide, registersExitHook, type BasisName } from 'lockproof-engine';
 import { ID_FUNCTIONS } from 'lockproof-engine/generators';
-import {
-  ancestorsOf,
-  boundNames,
-  contains,
-  functionName,
-  isFunction,
-  propertyName,
-} from 'lockproof-engine/syntax';
-import { isReleaseName } from 'lockproof-engine/vocabulary';
+import { ancestorsOf, boundNames, contains, functionName, isFunction } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../locks/index.js';
 import { calleeName, parentOf } from '../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../semantic/effects/built-ins.js';
@@ -20,7 +12,6 @@ import { mayRunNamesake } from '../../semantic/resolution/targets.js';
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { basename } from '../../workspace/files.js';
-import { isHarmlessCall } from '../key-search/escapes.js';
 import {
   findRun,
   listFollowedCalls,
@@ -34,6 +25,7 @@ import type { OpenFile } from '../interfaces.js';
 import type { Gap } from '../records/index.js';
 import { modelOf } from '../cache/source-file.js';
 import { listCallerFiles, locksThrough } from '../helpers/token-callers.js';
+import { findUseOfHandle } from './handle-uses.js';
 
 /** Finds the code, or the path of the file, that speaks against an assumption. */
 type Search = (file: OpenFile, lock: FileLock) => Node | string | undefined;
@@ -130,28 +122,6 @@ function findReleaseAtExit(file: OpenFile, { isKept, releases, elsewhere }: File
   };
   const mayBe = isKept && elsewhere === null && file.facts().calls.some(registersExitHook);
   return mayBe && releases.every(({ call }) => isOnlyAtExit(call)) ? releases[0]?.call : undefined;
-}
-
-/** A library's lock is not meant to expire if the code releases its handle, or gives that to a function of the project. */
-function findUseOfHandle(
-  file: OpenFile,
-  { acquire, releases, commands: [first] }: FileLock,
-): Node | undefined {
-  if (!acquire || releases.length > 0 || !first?.command.library || file.language) return undefined;
-  const user = ancestorsOf(acquire.call).find(
-    (node) => node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression',
-  );
-  const handle = user && bindingOf('id' in user ? user.id : user.left);
-  return (handle ? readsOf(handle) : []).find((read) => {
-    const parent = parentOf(read);
-    if (parent?.type === 'MemberExpression') return isReleaseName(propertyName(parent));
-    return (
-      parent?.type === 'CallExpression' &&
-      !file.locks().isTraced(parent) &&
-      !isHarmlessCall(parent) &&
-      !!targetOf(parent.callee)
-    );
-  });
 }
 
 /** A call of a release that omits an argument, or makes a new token, cannot pass the token of an acquire. */
