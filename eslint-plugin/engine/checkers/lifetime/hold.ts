@@ -95,14 +95,15 @@ export function storesOwnerId(keyState: KeyState, paths: readonly KeyOnPath[]): 
   );
 }
 
-/** True for `JSON.stringify({ userId, lockedAt })`, if the value is read back. */
+/** True for `JSON.stringify({ userId, lockedAt })`, if the value is read back, or another file ends the hold. */
 const hasOwnerField = ({ key, value, pattern }: KeyState, [path]: readonly KeyOnPath[]): boolean =>
   value.kind === 'unknown' &&
   value.name === 'JSON.stringify' &&
   leavesOf(value).some(
     (leaf) => leaf.kind === 'unknown' && /id$/i.test(leaf.name) && !derivesFrom(key, leaf),
   ) &&
-  isRead(pattern, path?.traces ?? []);
+  (isRead(pattern, path?.traces ?? []) ||
+    fileWithPattern(path?.baselineTrace.context.crossFile?.released, pattern) !== null);
 
 /** True if the value only repeats other arguments, as in `set(key, key, …)`. */
 function repeatsOtherArguments({ acquire: { name, args }, value }: KeyState): boolean {

@@ -108,8 +108,8 @@ function findCandidates(model: Model, pattern: string, { file, acts, isLock }: F
   const isLockLike =
     isLock ||
     acts.some(
-      ({ words, names, compares }) =>
-        compares || hasLockWord([words, ...names].join(' ')) || names.some(isReleaseName),
+      ({ words, names, compares, isOfHold }) =>
+        compares || !!isOfHold || hasLockWord([words, ...names].join(' ')) || names.some(isReleaseName),
     );
   // Most unpaired commands are cache writes and deletes, which justify only a narrow search.
   if (isLockLike) return findKeyFiles(model, file, pattern);
