@@ -36,7 +36,7 @@ export function recordGuess(
   inputs: readonly Value[] = [],
 ): Guess {
   const { run, activation } = scope;
-  const guess = { kind, site, activation, eventIndex: run.events.length, inputs };
+  const guess = { kind, site, activation, eventIndex: run.events.length, inputs, loading: run.loading };
   if (!run.hidden) run.guesses.push(guess);
   return guess;
 }

@@ -35,6 +35,8 @@ export interface Guess {
   readonly eventIndex: number;
   /** What the code that was not read has been given. */
   readonly inputs: readonly Value[];
+  /** True if it was made while a module or a singleton was set up. */
+  readonly loading: boolean;
   /** The functions among them that the run calls in its place, at once or when the request is idle. */
   called?: readonly Function[];
 }

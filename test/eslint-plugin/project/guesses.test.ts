@@ -285,6 +285,14 @@ describe('a function that is handed to unread code', () => {
     ],
     'may check the owner of a hold': [paying('new kit.Guard(() => redis.get(key)).run()'), []],
     'is missing, and so is that check': [paying('new kit.Guard(id).run()'), ['lostHoldWorks']],
+    'is a hook of a service, and does not release for a request that leaks': [
+      {
+        'ship.js': `import * as kit from 'kit'; ${HELPERS}
+          const server = new kit.Server({ hooks: { close: ({ name, owner }) => free(name, owner) } });
+          export async function ship(id) { ${ACQUIRE} await server.open(id); ${WORK} }`,
+      },
+      ['throwsLocked'],
+    ],
     'is no excuse for a blind DEL': [
       respell(EVAL, 'new kit.Guard(() => redis.del(key)).run()'),
       ['blindDelete'],

@@ -4,7 +4,7 @@ import { listCaptured } from '../../interpreter/calls.js';
 import { somePart, type Function, type Guess, type Value } from '../../interpreter/values.js';
 import { resultShapeOf } from '../../knowledge/result-wrappers.js';
 import { commandsOn } from '../../lock/key-on-path.js';
-import { isDetached } from '../../lock/promise-use.js';
+import { isDetached, promiseUseOf } from '../../lock/promise-use.js';
 import { once } from '../../memoize.js';
 import type { Command } from '../../models/redis/server.js';
 import { lastName } from '../../syntax.js';
@@ -25,11 +25,15 @@ export const listIdleFunctions = once(({ inputs, called = [], site }: Guess): Fu
   const open = (part: Value): Iterable<Value> | null => {
     if (part.kind === 'list') return part.items;
     if (part.kind === 'object') return part.proto ? null : part.properties.values();
-    return part.kind === 'unknown' && !isDetached(site) ? (part.guess?.inputs ?? null) : null;
+    return part.kind === 'unknown' && part.guess && !isDetached(site) ? listKept(part.guess) : null;
   };
   for (const input of inputs) somePart(input, note, open, MAX_DEPTH);
   return found;
 });
+
+/** A service that was set up before the request has hooks for many purposes. A call of it only runs a function that it wraps. */
+const listKept = ({ inputs, loading }: Guess): readonly Value[] =>
+  loading ? inputs.filter(({ kind }) => kind === 'function') : inputs;
 
 /** What unread code is given, and what the functions that it has yet to call can see. */
 export const listReachable = (guess: Guess): Value[] => [
@@ -37,11 +41,14 @@ export const listReachable = (guess: Guess): Value[] => [
   ...listIdleFunctions(guess).flatMap(listCaptured),
 ];
 
+export const isWaitedFor = ({ site }: Guess): boolean => promiseUseOf(site) !== 'kept' && !isDetached(site);
+
 /** The unread call that may send commands which the run lacks, or has in another order. A function that has the whole lock is its request. */
 export function findIdleCommands({ usual, faulted, offence, lock }: Runs): Guess | undefined {
   const hasWholeLock = ({ node }: Function): boolean =>
     commandsOn(lock).every((command) => callStack(command).some(({ fn }) => fn === node));
   const maySend = (guess: Guess): boolean =>
+    (!guess.loading || isWaitedFor(guess)) &&
     listIdleFunctions(guess).some((fn) => usual.run.externals.reachesLock(fn) && !hasWholeLock(fn));
   return faulted.run.guesses.find((guess) => guess.eventIndex < offence && maySend(guess));
 }

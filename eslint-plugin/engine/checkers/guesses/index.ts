@@ -25,7 +25,7 @@ interface FactCheck {
   readonly assumed?: Pick<FactCheck, 'caveat' | 'find'>;
   /** What the lock rests on if the fact is a guess. */
   readonly caveat: Caveat;
-  /** True if the fact says that something does not happen, or not in time. A run that was cut cannot show that. */
+  /** True if the fact says that something does not happen, or not in time. A run that was cut, or that left a function to unread code, cannot show that. */
   readonly needsWholeRun: boolean;
 }
 
@@ -63,7 +63,7 @@ export function findGuess(
     const runs = completeWitness(fact, lock, witness);
     const handling = assumed?.find(runs);
     if (assumed && handling) return { name: assumed.caveat, site: localSite(handling) };
-    const guess = find(runs) ?? (hasThreads ? undefined : findIdleCommands(runs));
+    const guess = find(runs) ?? (needsWholeRun && !hasThreads ? findIdleCommands(runs) : undefined);
     if (guess) return { name: hasThreads && assumed ? assumed.caveat : caveat, site: localSite(guess) };
     const cut = needsWholeRun && !hasThreads && (findCut(runs) ?? findCutAcquire(lock));
     if (cut) return { name: BASES[caveat].kind === 'gap' ? 'restNotFollowed' : caveat, site: localSite(cut) };

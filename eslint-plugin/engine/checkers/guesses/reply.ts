@@ -9,7 +9,7 @@ import { isDetached, isDiscarded } from '../../lock/promise-use.js';
 import { triesToRelease } from '../../lock/uses.js';
 import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
-import { listIdleFunctions } from './handed-functions.js';
+import { isWaitedFor, listIdleFunctions } from './handed-functions.js';
 import { findRememberedReply } from './receivers.js';
 import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.js';
 
@@ -98,8 +98,7 @@ export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Located 
   const getsKey = ({ inputs }: Guess): boolean =>
     inputs.flatMap((input) => (input.kind === 'list' ? input.items : input)).some(isKey);
   // A function that only reads does not count as lock code, so any that is waited for may be the check.
-  const mayRunCheck = (guess: Guess): boolean =>
-    !isDetached(guess.site) && listIdleFunctions(guess).length > 0;
+  const mayRunCheck = (guess: Guess): boolean => isWaitedFor(guess) && listIdleFunctions(guess).length > 0;
   return faulted.run.guesses.find(
     (guess) =>
       guess.eventIndex < offence &&
