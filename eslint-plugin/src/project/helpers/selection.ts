@@ -5,6 +5,7 @@ import { once } from '../../support/once.js';
 import { ConfigError, recoverFrom } from '../../workspace/errors.js';
 import { isGenerated } from '../../workspace/generated.js';
 import { isScript } from '../../workspace/languages.js';
+import { mayCheckOwner } from '../../workspace/owner-checks.js';
 import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../../workspace/prefilter.js';
 import type { SearchScope } from '../../workspace/searches.js';
 import type { TextFilter } from '../../workspace/source-index.js';
@@ -41,6 +42,7 @@ export class FileSelection implements Files {
       mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) ||
       (settings.lockKeys.length > 0 && maySetAndDelete(text)) ||
       hasAnnotation(text) ||
+      (settings.imports && isScript(path) && mayCheckOwner(text)) ||
       (settings.imports && isScript(path) && mayCallHelper(model, { path, text, imports: listImports() }))
     );
   }
