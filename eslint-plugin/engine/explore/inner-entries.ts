@@ -1,7 +1,7 @@
 /** Fallback entries inside functions, for lock code that no path from an ordinary entry reaches. */
 import { declaredBy } from '../interpreter/definitions.js';
 import { evaluate } from '../interpreter/expressions.js';
-import { containsAwait, identifiersIn } from '../interpreter/facts.js';
+import { assignmentsTo, containsAwait, identifiersIn } from '../interpreter/facts.js';
 import { SERVICE } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
@@ -93,20 +93,33 @@ const isSyncDeclaration = (statement: Statement): statement is TSESTree.Variable
   statement.type === 'VariableDeclaration' && !containsAwait(statement);
 
 /** The backward slice of synchronous declarations that some statements depend on. */
-function declarationsFor(body: readonly Node[], start: Node): TSESTree.VariableDeclaration[] {
+function declarationsFor(body: readonly Node[], start: Node): Statement[] {
   const needed = new Set(body.flatMap((statement) => [...identifiersIn(statement)]));
-  const declarations: TSESTree.VariableDeclaration[] = [];
+  const declarations: Statement[] = [];
   const before = blocksAround(start).flatMap(({ body }) =>
     body.filter(({ range }) => range[1] <= start.range[0]).reverse(),
   );
   for (const statement of before) {
-    // A variable without an initialiser has been assigned since, so it stays unknown.
-    if (!isSyncDeclaration(statement) || statement.declarations.some(({ init }) => !init)) continue;
-    if (!declaredBy(statement).some((name) => needed.has(name))) continue;
-    for (const word of identifiersIn(statement)) needed.add(word);
-    declarations.unshift(statement);
+    if (!isSyncDeclaration(statement) || !declaredBy(statement).some((name) => needed.has(name))) continue;
+    const source = statement.declarations.every(({ init }) => init)
+      ? statement
+      : findValueAt(start, statement);
+    if (!source) continue;
+    for (const word of identifiersIn(source)) needed.add(word);
+    declarations.unshift(source);
   }
   return declarations;
+}
+
+/** The statement that gives a variable without an initialiser its value at the start: none yet, or its one template. Null if unknown. */
+function findValueAt(start: Node, declaration: TSESTree.VariableDeclaration): Statement | null {
+  const [name, otherName] = declaredBy(declaration);
+  const [target, another] = name && !otherName ? assignmentsTo(name, declaration.parent) : [];
+  const write = another ? null : target?.parent;
+  if (write?.type !== 'AssignmentExpression' || write.operator !== '=') return null;
+  if (write.range[1] > start.range[0]) return start.parent === declaration.parent ? declaration : null;
+  const isTemplate = write.right.type === 'TemplateLiteral' && !containsAwait(write);
+  return isTemplate && write.parent.type === 'ExpressionStatement' ? write.parent : null;
 }
 
 const blocksAround = (node: Node): TSESTree.BlockStatement[] =>

@@ -99,7 +99,10 @@ const listLiteralsWith = (node: Node, method: string): Node[] =>
     ? [node]
     : childrenOf(node).flatMap((child) => listLiteralsWith(child, method));
 
-const literalsWith = defineScan('object literals', listLiteralsWith);
+export const literalsWith: (node: Node, method: string) => readonly Node[] = defineScan(
+  'object literals',
+  listLiteralsWith,
+);
 
 type CallKind = 'acquireCalls' | 'lockCalls';
 

@@ -30,10 +30,11 @@ import {
 } from '../syntax.js';
 import { callStack } from './call-stack.js';
 import { singletonAt } from './inner-entries.js';
+import { callKeyBuilder } from './key-builders.js';
 import { isLockCandidate } from './path.js';
 import type { Plan } from './plan.js';
 import { isConstant } from './prescan/constant-exports.js';
-import { mayBuildKey } from './prescan/key-builders.js';
+import { mayBuildKey, mayFeedKey } from './prescan/key-builders.js';
 import { passesGlobFor, sendsScan } from './prescan/purges.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
@@ -52,6 +53,8 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 
   override call(call: ExternalCall): Value | undefined {
+    const key = callKeyBuilder(call, this.context);
+    if (key) return key;
     const { callee, name, site, scope } = call;
     const mayBeLockCall =
       callee.kind === 'unknown' &&
@@ -132,7 +135,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       readsReplyOf(fn.node, scan.relevantCalls) ||
       mayReadScriptFile(fn.node, program) ||
       buildsKeyOrToken(fn.node) ||
-      mayBuildKey(fn.node, args) ||
+      (mayBuildKey(fn.node, args) && mayFeedKey(scanOf(caller.activation.module))(site)) ||
       serialisesStoredValue(fn, caller) ||
       mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
       scan.holders.some((name) => constructedIn(fn.node).has(name)) ||

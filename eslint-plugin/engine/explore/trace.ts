@@ -2,9 +2,9 @@
 import { Run, type TraceEvent } from '../interpreter/run.js';
 import type { Value } from '../interpreter/values.js';
 import type { Command, Server } from '../models/redis/server.js';
-import type { Program } from '../syntax.js';
+import type { Program, TSESTree } from '../syntax.js';
 import { Budget } from './budget.js';
-import type { ProjectView } from './host.js';
+import type { Owner, ProjectView } from './host.js';
 import type { Plan } from './plan.js';
 import { ScannedFiles } from './prescan/scanned-files.js';
 import { Receivers } from './receivers.js';
@@ -50,6 +50,8 @@ export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
 
 /** What runs the analysis: it knows the project, and may limit and observe the runs. */
 export interface Host extends ProjectView {
+  /** The class or object literal whose method a call runs to get a key. */
+  readonly findKeyBuilder?: (call: TSESTree.CallExpression) => Owner | null;
   /** Replaces the step limit of one run. A smaller limit may lose findings, but must not add any. */
   readonly stepsPerRun?: number;
   /** Called before each run. It cancels the analysis by throwing. */

@@ -63,6 +63,11 @@ export const isLockKeyPart: NameTest = words(
   `(?:${LOCK_NOUN})(?:$|.* (?:keys?|names?|id|prefix|suffix|path|resource))`,
 );
 
+/** A function that may return a key, such as `orderKey` and `orderLock`. */
+export const isKeyBuilderName: NameTest = (name) => endsWithKey(name) || isLockKeyPart(name);
+
+const endsWithKey = words('key(?: (?:for|of)\\b.*)?$');
+
 /** A variable that holds an acquired lock, such as `existingLock`, but not `lockKey`. */
 export const isLockName: NameTest = words('(?:lock|lease|mutex|handle)$');
 

@@ -15,6 +15,7 @@ import { withHelperDefects } from './verdict/helper-defects.js';
 import { findUncheckedInSections } from './verdict/unchecked-releases.js';
 import { majorsFor } from '../workspace/packages.js';
 import type { Model, OpenFile } from './interfaces.js';
+import { findKeyBuilder } from './host/key-builders.js';
 import { findCrossFileFacts, findDataKeys } from './host/partners.js';
 import { helpersReceivedBy } from './helpers/providers.js';
 import { createReceiverHost } from './host/receivers.js';
@@ -116,6 +117,7 @@ function createHost(model: Model, { path, traits, settings }: SourceFile): Host 
       receivers: createReceiverHost(model),
       ...(settings.imports && {
         scripts: createScriptFiles(model),
+        findKeyBuilder,
         referencesTo: listResolvedReferences,
         isExported,
         usersOf(module, name) {

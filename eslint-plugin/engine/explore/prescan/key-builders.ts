@@ -5,20 +5,28 @@
  *     function checked(key) { if (key.length > 200) throw new RangeError(key); return key.trim(); }
  */
 import { leavesOf, type Value } from '../../interpreter/values.js';
-import { words } from '../../knowledge/vocabulary.js';
+import { isKeyBuilderName } from '../../knowledge/vocabulary.js';
 import { once } from '../../memoize.js';
 import {
+  ancestorsInFunction,
+  ancestorsOf,
   boundNames,
   calledName,
+  childrenOf,
   functionName,
+  isFunction,
   listResults,
   literalTextOf,
   nodesOfType,
+  nodesWithin,
+  outermostFunction,
   parameterNames,
+  someOwnNode,
   unwrapExpression,
   type FunctionNode,
   type Node,
 } from '../../syntax.js';
+import type { Prescan } from './index.js';
 
 export function mayBuildKey(fn: FunctionNode, args: readonly Value[]): boolean {
   const source = sourceOfResult(fn);
@@ -32,14 +40,12 @@ const sourceOfResult = once((fn: FunctionNode): 'arguments' | 'text' | null => {
   if (parts.some((part) => /\s/.test(literalTextOf(part)))) return null;
   const spellsKey = (part: Node): boolean =>
     SEPARATOR.test(literalTextOf(part)) || calledName(part) === 'join';
-  if (parts.some(spellsKey) || (parts.length > 0 && isKeyName(functionName(fn)))) return 'text';
+  if (parts.some(spellsKey) || (parts.length > 0 && isKeyBuilderName(functionName(fn)))) return 'text';
   const parameters = parameterNames(fn);
   return parts.some((part) => part.type === 'Identifier' && parameters.includes(part.name))
     ? 'arguments'
     : null;
 });
-
-const isKeyName = words('keys?$');
 
 const SEPARATOR = /[:_./|#-]/;
 
@@ -54,17 +60,44 @@ function isKeyLike(value: Value): boolean {
 
 /** The expressions whose text may be in a result, also through the function's variables. */
 function listPartsOfResults(fn: FunctionNode): Node[] {
-  const writes = nodesOfType(fn.body, 'VariableDeclarator', 'AssignmentExpression').map((write) =>
-    'id' in write ? ([write.id, write.init] as const) : ([write.left, write.right] as const),
-  );
-  const valuesOf = (name: string): Node[] =>
-    writes.flatMap(([target, value]) => (value && boundNames(target).includes(name) ? value : []));
   const parts = new Set(listResults(fn).map(unwrapExpression));
   for (const part of parts)
-    for (const inner of part.type === 'Identifier' ? valuesOf(part.name) : listTextOperands(part))
+    for (const inner of part.type === 'Identifier' ? valuesOf(part.name, fn) : listTextOperands(part))
       parts.add(unwrapExpression(inner));
   return [...parts];
 }
+
+/**
+ * True if a call's result may reach a lock operation or leave its function. The others build names and labels for the work, and would
+ * only use up the steps of a run.
+ */
+export const mayFeedKey: (scan: Prescan) => (site: Node) => boolean = once(({ relevantCalls }: Prescan) =>
+  once((site: Node): boolean => {
+    const fn = outermostFunction(site);
+    if (!fn) return true;
+    const operands = nodesWithin(fn, relevantCalls).flatMap(childrenOf);
+    const stored = writesIn(fn).flatMap(([target, value]) =>
+      target.type === 'MemberExpression' ? value : [],
+    );
+    const results = ancestorsOf(site).filter(isFunction).flatMap(listResults);
+    const sources = new Set([...operands, ...stored, ...results]);
+    for (const source of sources)
+      someOwnNode(source, (node) => {
+        if (node.type === 'Identifier') for (const value of valuesOf(node.name, fn)) sources.add(value);
+        return false;
+      });
+    return [site, ...ancestorsInFunction(site)].some((node) => sources.has(node));
+  }),
+);
+
+const writesIn = once((fn: FunctionNode) =>
+  nodesOfType(fn.body, 'VariableDeclarator', 'AssignmentExpression').flatMap((write): [Node, Node][] =>
+    'left' in write ? [[write.left, write.right]] : write.init ? [[write.id, write.init]] : [],
+  ),
+);
+
+const valuesOf = (name: string, fn: FunctionNode): Node[] =>
+  writesIn(fn).flatMap(([target, value]) => (boundNames(target).includes(name) ? value : []));
 
 function listTextOperands(node: Node): readonly Node[] {
   switch (node.type) {

@@ -37,9 +37,16 @@ const LOOKS_RELEVANT = defineFact('looksRelevant', (text, path) => {
   const code = codeOf(text, path);
   return (
     (code.length <= MAX_UTILITY_CHARS && RELEVANT_UTILITY.some((sign) => sign.test(code))) ||
-    RELEVANT_IMPORT.test(code)
+    RELEVANT_IMPORT.test(code) ||
+    listsConstant(code)
   );
 });
+
+/** True for `const KINDS = { … }` with `export { KINDS }` or `module.exports = { KINDS }` further down. */
+function listsConstant(code: string): boolean {
+  const listed = /^(?:export|module\.exports =) \{[^}]*/m.exec(code)?.[0].match(/\b[A-Z][A-Z\d_]+\b/g) ?? [];
+  return listed.some((name) => new RegExp(`^const ${name}\\b[^=\\n]*=\\s*['"\`{]`, 'm').test(code));
+}
 
 export function isWorthExecuting(model: Model, importer: string, path: string): boolean {
   const { index } = model.workspace;

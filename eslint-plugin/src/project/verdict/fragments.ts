@@ -10,6 +10,7 @@ import { listUnusedAnnotations } from '../../semantic/syntax/annotations.js';
 import { describeBases, listUnfollowed, mergeBases } from './basis.js';
 import { findEscapes } from '../key-search/escapes.js';
 import { describeHelperCalls } from '../helpers/helper-callers.js';
+import { findSolePassedKey } from '../helpers/passed-key.js';
 import { fileOf, locate } from '../../semantic/sources.js';
 import type { Confidence, Gap, Location, LockFragment } from '../records/index.js';
 import { createGap } from '../records/texts.js';
@@ -41,10 +42,12 @@ export function listAnnotationGaps(file: OpenFile): Gap[] {
 const firstCall = ({ acquire, releases, renewals, reads }: FileLock) =>
   acquire ?? releases[0] ?? renewals[0] ?? reads[0];
 
+const patternOfLock = (lock: FileLock): string | null => firstCall(lock)?.pattern ?? findSolePassedKey(lock);
+
 /** A key without a literal part is identified by its release, which several acquires may share. Null for any other key. */
 export function findAnchor(lock: FileLock): Location | null {
   const first = firstCall(lock);
-  return first?.pattern === null ? locate((lock.releases[0] ?? first).call) : null;
+  return first && patternOfLock(lock) === null ? locate((lock.releases[0] ?? first).call) : null;
 }
 
 export const idOfAnchor = (
@@ -53,12 +56,12 @@ export const idOfAnchor = (
 ): string => `${relative(root, path).replaceAll(sep, '/')}:${line}:${column}`;
 
 export const idOfLock = ({ path, root }: OpenFile, lock: FileLock): string =>
-  firstCall(lock)?.pattern ?? idOfAnchor(root, findAnchor(lock) ?? { path, line: 0, column: 1 });
+  patternOfLock(lock) ?? idOfAnchor(root, findAnchor(lock) ?? { path, line: 0, column: 1 });
 
 export const describeLock = (file: OpenFile, lock: FileLock): LockFragment =>
   mergeFragments({
     id: idOfLock(file, lock),
-    keyPattern: firstCall(lock)?.pattern ?? null,
+    keyPattern: patternOfLock(lock),
     key: firstCall(lock)?.key ?? '',
     ttlMs: lock.ttl?.ms ?? null,
     lifetime: lock.confidence === 'undecided' ? 'section' : lock.lifetime,

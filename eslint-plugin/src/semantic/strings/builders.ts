@@ -1,18 +1,71 @@
 /** Finds the function behind a call in a string. Where it finds none, the string has a hole, which may be any text. */
-import { functionName, propertyName, type FunctionNode } from 'lockproof-engine/syntax';
+import { covers } from 'lockproof-engine/key-patterns';
+import { defineScan } from 'lockproof-engine/scans';
+import {
+  functionName,
+  isFunction,
+  literalTextOf,
+  propertyName,
+  type FunctionNode,
+} from 'lockproof-engine/syntax';
+import { isKeyBuilderName } from 'lockproof-engine/vocabulary';
+import { escapeRegExp } from '../../support/regexp.js';
+import { matching } from '../../workspace/text-facts.js';
 import type { CallExpression, Node } from '../../support/types.js';
-import { calledOn, calleeName, rootOf, stringValue } from '../syntax/ast.js';
-import { isEmptyValue, targetOf } from '../resolution/definitions.js';
+import { calledOn, calleeName, rootOf, stringValue, unwrap } from '../syntax/ast.js';
+import { isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.js';
 import { asParameter, resultsOf } from '../syntax/functions.js';
-import { PROJECT, WITHOUT_CALLERS } from '../reach.js';
-import { isEverydayName } from '../searches.js';
-import { nodesIn, projectOf } from '../sources.js';
+import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.js';
+import { defineSearch, isEverydayName } from '../searches.js';
+import { nodesIn, openProgram, projectOf } from '../sources.js';
 import { qualifiedNameOf } from '../effects/built-ins.js';
 import { isEquality, widenTest } from '../flow/reply-uses.js';
 
 export function builderOf(call: CallExpression, reach = PROJECT): FunctionNode | null {
   const skipsCallers = !!reach.callers && (isMethodOfPrimitive(call) || isSuppliedByManyFiles(call));
-  return targetOf(call.callee, skipsCallers ? WITHOUT_CALLERS : reach);
+  const target = targetOf(call.callee, skipsCallers ? WITHOUT_CALLERS : reach);
+  return target ?? (reach.searches ? findSoleBuilder(call) : null);
+}
+
+const MAX_DEFINING_FILES = 3;
+
+/**
+ * The method behind `settings.keys.orderLock(id)`, where the settings are loaded at run time. The receiver must not be a package's, and
+ * every function of that name in the project must be an object literal's, and return a template. Where those differ, as in two deployments,
+ * one has to cover the others: `order:*` is also true of `order:{*}`.
+ */
+export function findSoleBuilder(call: CallExpression): FunctionNode | null {
+  const name = calledOn(call) && calleeName(call);
+  if (!name || !isKeyBuilderName(name)) return null;
+  if (valuesOf(call.callee, IMPORTS).some(({ kind }) => kind !== 'unknown')) return null;
+  const definers = findDefiners(projectOf(call), name);
+  const byFile = (definers.length > MAX_DEFINING_FILES ? [] : definers)
+    .flatMap((path) => openProgram(call, path) ?? [])
+    .map((program) => functionsNamed(program, name));
+  const templates = byFile.flat().map(templateOf);
+  const coversAll = (own: string | null): boolean =>
+    !!own && templates.every((other) => !!other && covers(own, other));
+  // The engine runs the first of a file.
+  return byFile.flatMap(([first]) => first ?? []).find((fn) => coversAll(templateOf(fn))) ?? null;
+}
+
+const findDefiners = defineSearch('definers of function', (project, name: string) => {
+  const definition = String.raw`(?<![\w$])${escapeRegExp(name)}\s*(?:\([^()]*\)\s*[:{]|[:=]\s*(?:async|function|\(|\w+\s*=>))`;
+  return project
+    .codeContaining(name, matching(new RegExp(definition)))
+    .filter((path) => !project.isTest(path));
+});
+
+const functionsNamed = defineScan('functions named', (program: Node, name) =>
+  nodesIn(program)
+    .filter(isFunction)
+    .filter((fn) => functionName(fn) === name),
+);
+
+/** The literal parts of the template that a method of an object literal always returns. */
+function templateOf(fn: FunctionNode): string | null {
+  const [result, another] = fn.parent.type === 'Property' && !fn.async ? resultsOf(fn).map(unwrap) : [];
+  return result?.type === 'TemplateLiteral' && !another ? result.quasis.map(literalTextOf).join('*') : null;
 }
 
 /** Every caller would be searched for the receiver of `name.trim()`. */
