@@ -1,14 +1,17 @@
-/** Stores the baselines that a release writes for the faulty helpers, so that their tests need no git history. */
+/** Stores the baselines that a release writes for the faulty helpers and the unread keys, so that their tests need no git history. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { FAULTS, writeProject, type Fault } from './faulty-helpers.js';
+import { UNREAD_KEYS } from './unread-keys.js';
 
-function recordBaseline(program: string, fault: Fault): unknown {
+type Files = Readonly<Record<string, string>>;
+
+function recordBaseline(program: string, files: Files): unknown {
   const cwd = mkdtempSync(join(tmpdir(), 'lockproof-baseline-'));
   try {
-    for (const [name, text] of Object.entries({ 'package.json': '{}', ...writeProject(fault) })) {
+    for (const [name, text] of Object.entries({ 'package.json': '{}', ...files })) {
       mkdirSync(dirname(join(cwd, name)), { recursive: true });
       writeFileSync(join(cwd, name), text);
     }
@@ -21,11 +24,17 @@ function recordBaseline(program: string, fault: Fault): unknown {
 
 export function recordBaselines(commit: string, checkout: string): void {
   const program = resolve(checkout, 'runtime/bin/lockproof.js');
-  const lines = (Object.keys(FAULTS) as Fault[]).map(
-    (fault) => `  "${fault}": ${JSON.stringify(recordBaseline(program, fault))}`,
-  );
-  writeFileSync(
-    join(import.meta.dirname, `../../test/runtime/cli/fixtures/baselines/${commit}-faults.json`),
-    `{\n${lines.join(',\n')}\n}\n`,
-  );
+  const faults = (Object.keys(FAULTS) as Fault[]).map((fault) => [fault, writeProject(fault)] as const);
+  for (const [group, projects] of [
+    ['faults', faults],
+    ['keys', Object.entries(UNREAD_KEYS)],
+  ] as const) {
+    const lines = projects.map(
+      ([name, files]) => `  "${name}": ${JSON.stringify(recordBaseline(program, files))}`,
+    );
+    writeFileSync(
+      join(import.meta.dirname, `../../test/runtime/cli/fixtures/baselines/${commit}-${group}.json`),
+      `{\n${lines.join(',\n')}\n}\n`,
+    );
+  }
 }

@@ -1,8 +1,9 @@
 /** What an earlier release has accepted stays accepted, although its findings move and its keys become known. */
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.js';
+import { NEW_LOCK, UNREAD_KEYS } from '../../../scripts/surface/unread-keys.js';
 import { FILE, record, writeRecorded } from './baseline-project.js';
 import { IMPORT, PLAIN } from './helper-project.js';
 import { check, checkJson } from './lockproof.js';
@@ -111,6 +112,20 @@ export const weekly = (db) => sweep('weekly', db);`,
     expect([await listFailing(cwd, '.', 'ship.js', 'sweep.js'), await lint()]).toEqual([[], []]);
     write('ship.js', ship(take("'lock:' + keyOf('gate')")));
     expect(await listFailing(cwd, 'ship.js')).toEqual(['ship.js']);
+  });
+});
+
+describe('a baseline that 0.7.0 has written without knowing a key', () => {
+  const text = readFileSync(join(import.meta.dirname, 'fixtures/baselines/5507643-keys.json'), 'utf8');
+  const recorded = JSON.parse(text) as Record<string, unknown>;
+
+  test.each(Object.entries(UNREAD_KEYS))('holds for %s, whole and by file', async (name, files) => {
+    const { cwd, write, lint } = await record({ ...files, [FILE]: JSON.stringify(recorded[name]) });
+    expect((await check(cwd, '--json')).stdout).toMatch(/"keyPattern": ?"(?:lock:)?port:dock:\*"/);
+    expect([await listFailing(cwd, '.', ...Object.keys(files)), await lint()]).toEqual([[], []]);
+    await check(cwd, '--prune-baseline');
+    write('pack.js', NEW_LOCK);
+    expect(await checkJson(cwd)).toMatchObject({ wrongFiles: ['pack.js'] });
   });
 });
 
