@@ -13,17 +13,20 @@ import {
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { builderOf, dropsOnlyEmpty } from './builders.js';
 import { resolve, soleValueOf } from '../resolution/values.js';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
+import type { CallExpression, FunctionNode, Node, Variable } from '../../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.js';
 import {
   asParameter,
+  declaredParameterOf,
   hasSpreadArgument,
   parametersOf,
   resultsOf,
   type Invocation,
 } from '../syntax/functions.js';
+import { findLastWrite } from '../flow/last-write.js';
+import { findAbsentInput } from '../redis/optional-token.js';
 import { storedIn } from '../resolution/members.js';
-import { fileOf, textOf } from '../sources.js';
+import { fileOf, nodesIn, textOf } from '../sources.js';
 import { bindingOf, isReassigned, readsOf } from '../syntax/variables.js';
 import { PROJECT, type Reach } from '../reach.js';
 import { mayHaveType } from '../types/infer.js';
@@ -54,6 +57,11 @@ export function evaluateString(expression: Node, stack: CallStack = [], reach = 
     ]);
   const source = stepBack(node, stack, depth, reach);
   if (source) return next(source.node, source.stack);
+  // A list of one key is that key, both to DEL and as a string.
+  const mayGrow = node.type === 'ArrayExpression' && node.parent.type !== 'CallExpression';
+  const [only, another] = (mayGrow ? null : listElements(node, stack, reach)) ?? [];
+  if (only && !another && !only.isOptional && only.node.type !== 'SpreadElement')
+    return next(only.node, only.stack);
   if (node.type === 'CallExpression') return evaluateBuiltIn(node, stack, next, reach);
   if (node.type !== 'MemberExpression') return [holeFor(node)];
   return [
@@ -143,12 +151,20 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | n
     (value?.type === 'CallExpression' && value.range[1] <= list.range[0])
   )
     return listElements(value, stack, reach);
+  const passed = variable && stack.length > 0 && asParameter(list) && stepBack(list, stack, 0, reach);
+  if (passed && passed.node.type === 'ArrayExpression' && !isChanged(variable))
+    return listElements(passed.node, passed.stack, reach);
   const rest = variable?.identifiers[0]?.parent;
   const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
   const level = fn ? stack.findIndex((call) => enters(call, fn, reach)) : -1;
   const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
   return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
 }
+
+const isChanged = (list: Variable): boolean =>
+  readsOf(list).some(({ parent }) => parent && ADDS_ELEMENTS.has(propertyName(parent)));
+
+const ADDS_ELEMENTS = new Set<string | null>(['push', 'splice', 'unshift']);
 
 function transformElements(call: CallExpression, stack: CallStack, reach: Reach): Element[] | null {
   const [name, list, [callback]] = [calleeName(call), calledOn(call), call.arguments];
@@ -210,6 +226,8 @@ function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): So
     const fn = builderOf(node, reach);
     return onlyValue(fn ? resultsOf(fn) : [], [node, ...stack]);
   }
+  const side = chooseSide(node, stack, depth, reach);
+  if (side) return side;
   if (node.type === 'ConditionalExpression') return onlyValue([node.consequent, node.alternate], stack);
   if (node.type === 'MemberExpression')
     return (
@@ -218,7 +236,9 @@ function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): So
     );
   if (node.type !== 'Identifier') return null;
   const variable = bindingOf(node);
-  const declared = variable && !isReassigned(variable) ? variable.identifiers[0] : undefined;
+  const written = variable && isReassigned(variable) ? findLastWrite(node) : 'argument';
+  if (written && written !== 'argument') return { node: written, stack };
+  const declared = written && variable?.identifiers[0];
   const bound = declared && sourceOfPattern(declared, stack, depth, reach);
   if (bound) return isRequire(bound.node) ? constantOf(node, stack, reach) : bound;
   const value = soleValueOf(node);
@@ -227,6 +247,34 @@ function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): So
   if (parameter?.type === 'AssignmentPattern' && isFunction(parameter.parent))
     return stack.length > 0 ? { node: parameter.right, stack } : null;
   return constantOf(node, stack, reach);
+}
+
+/** Whether the calls of the stack leave a parameter empty. Null if that is not known, and for any other expression. */
+function isLeftEmpty(parameter: Node, stack: CallStack, depth: number, reach: Reach): boolean | null {
+  const { fn } = declaredParameterOf(parameter) ?? {};
+  const isCalled = fn && stack.some((call) => enters(call, fn, reach) && !hasSpreadArgument(call));
+  if (!isCalled || findLastWrite(parameter) !== 'argument') return null;
+  const argument = stepBack(unwrap(parameter), stack, depth, reach);
+  const isEmpty = !argument || isEmptyElement(argument, reach);
+  if (isEmpty !== false) return isEmpty;
+  const parts = evaluateString(parameter, stack, reach, depth + 1);
+  return parts.some((part) => 'text' in part && part.text !== '') ? false : null;
+}
+
+/** The side of `area || 'default'` or of `area === undefined ? a : b` that a call chooses, by passing a text or nothing. */
+function chooseSide(node: Node, stack: CallStack, depth: number, reach: Reach): Source | null {
+  if (node.type === 'LogicalExpression' && node.operator !== '&&') {
+    const isEmpty = isLeftEmpty(node.left, stack, depth, reach);
+    return isEmpty === null ? null : { node: isEmpty ? node.right : node.left, stack };
+  }
+  if (node.type !== 'ConditionalExpression' || stack.length === 0) return null;
+  const { test, consequent, alternate } = node;
+  const whenEmpty = [true, false].find((isTrue) => findAbsentInput(test, isTrue)?.option === null);
+  // `=== null` and `=== ''` do not hold for an argument that is left out.
+  const isPlain = whenEmpty !== undefined && !nodesIn(test).some((one) => one.type === 'Literal');
+  const read = isPlain ? nodesIn(test).find(asParameter) : undefined;
+  const isEmpty = read ? isLeftEmpty(read, stack, depth, reach) : null;
+  return isEmpty === null ? null : { node: isEmpty === whenEmpty ? consequent : alternate, stack };
 }
 
 /** The calls of a stack are known to lead to each other, so for a method with several implementations its name is enough. */

@@ -6,7 +6,7 @@ import { once } from '../../support/once.js';
 import type { CallExpression, FunctionNode, NewExpression, Node, Variable } from '../../support/types.js';
 import { targetOf, valuesOf } from '../resolution/definitions.js';
 import { memoize } from '../memoize.js';
-import { bindingOf, isReassigned, readsOf, readsOfName } from './variables.js';
+import { bindingOf, isReassigned, readsOf, readsOfName, variableNamesIn } from './variables.js';
 
 export type Invocation = CallExpression | NewExpression;
 
@@ -28,14 +28,24 @@ export const isOptional = (parameter: Node): boolean =>
   parameter.type === 'RestElement' ||
   ('optional' in parameter && parameter.optional === true);
 
+interface Parameter {
+  fn: FunctionNode;
+  index: number;
+  variable: Variable;
+}
+
 /** The plain, never reassigned parameter that an expression names. */
-export function asParameter(
-  expression: Node,
-): { fn: FunctionNode; index: number; variable: Variable } | null {
+export function asParameter(expression: Node): Parameter | null {
+  const parameter = declaredParameterOf(expression);
+  return parameter && !isReassigned(parameter.variable) ? parameter : null;
+}
+
+/** The plain parameter that an expression names, which may no longer hold its argument. */
+export function declaredParameterOf(expression: Node): Parameter | null {
   const variable = bindingOf(unwrap(expression));
   const definition = variable?.defs[0];
   const fn: Node | undefined = definition?.node;
-  if (!variable || !fn || !isFunction(fn) || isReassigned(variable)) return null;
+  if (!variable || !fn || !isFunction(fn)) return null;
   const index = parametersOf(fn).findIndex((parameter) => patternOf(parameter) === definition?.name);
   return index < 0 ? null : { fn, index, variable };
 }
@@ -115,6 +125,20 @@ export function activationOf(node: Node): Node {
     ancestors.at(-1) ??
     node
   );
+}
+
+/** The function that sends a key, apart from a callback that only borrows a client, as in `pool.use((client) => client.del(key))`. */
+export function senderOf(key: Node): FunctionNode | null {
+  const declaresKey = (fn: Node | null): boolean =>
+    variableNamesIn(key).some((name) => bindingOf(name)?.scope.variableScope.block === fn);
+  const isLent = (fn: FunctionNode): boolean =>
+    fn.parent.type === 'CallExpression' &&
+    fn.parent.callee !== fn &&
+    !RUNS_CALLBACK.test(calleeName(fn.parent) ?? '') &&
+    (replyNode(fn.parent).type === 'AwaitExpression' || isResult(listChain(fn.parent).at(-1) ?? fn.parent)) &&
+    declaresKey(functionOf(fn));
+  const fn = functionOf(key);
+  return fn && isLent(fn) ? functionOf(fn) : fn;
 }
 
 /** True if a `catch` clause or a rejection handler in the same activation sees the call's error. */
