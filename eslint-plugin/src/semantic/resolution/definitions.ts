@@ -30,6 +30,7 @@ import { parametersOf, promiseInto, resultsOf } from '../syntax/functions.js';
 import { importModule, memberOf, requireModule } from './members.js';
 import { findMergedMethods } from './merged-methods.js';
 import { callersOf } from './references.js';
+import { findTypeArgumentOf } from '../types/generic-members.js';
 import { contextualParametersOf, declaredResultsOf } from '../types/signatures.js';
 import { findFile, nodesIn } from '../sources.js';
 import { memoizeByReach } from '../memoize.js';
@@ -120,7 +121,11 @@ function evaluate(node: Node, reach: Reach): readonly Definition[] {
         return kind === 'instance' ? instantiate(bases, reach) : bases;
       });
     case 'MemberExpression':
-      return ownModule(node) ?? select(valuesOf(node.object, reach), propertyName(node), reach);
+      return (
+        ownModule(node) ??
+        evaluateTypeArgument(node.object, propertyName(node), reach) ??
+        select(valuesOf(node.object, reach), propertyName(node), reach)
+      );
     case 'TSQualifiedName':
       return select(valuesOf(node.left, reach), node.right.name, reach);
     case 'ConditionalExpression':
@@ -156,6 +161,12 @@ function evaluate(node: Node, reach: Reach): readonly Definition[] {
     default:
       return [{ kind: 'value', node }];
   }
+}
+
+/** One `ok(data)` makes the results of all functions, so only the declared type tells which class the data of one result has. */
+function evaluateTypeArgument(object: Node, name: string | null, reach: Reach): readonly Definition[] | null {
+  const declared = evaluateType(findTypeArgumentOf(object, name, reach) ?? undefined, reach);
+  return declared.length > 0 ? declared : null;
 }
 
 /** A constructor may return another object in place of its instance, such as the one client of the process. */
@@ -300,7 +311,11 @@ function evaluateBound(target: Node, reach: Reach): readonly Definition[] {
     case 'Property': {
       const pattern = parent.parent;
       const annotation = pattern.type === 'ObjectPattern' ? pattern.typeAnnotation : undefined;
-      return select(refine(evaluateTarget(pattern, reach), annotation, reach), propertyName(parent), reach);
+      const init = pattern.parent.type === 'VariableDeclarator' && !annotation ? pattern.parent.init : null;
+      return (
+        (init && evaluateTypeArgument(init, propertyName(parent), reach)) ??
+        select(refine(evaluateTarget(pattern, reach), annotation, reach), propertyName(parent), reach)
+      );
     }
     default: {
       const promise = promiseInto(target);
