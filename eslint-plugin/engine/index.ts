@@ -1,4 +1,5 @@
 /** Finds Redis lock defects by bounded symbolic execution with fault injection. */
+export { deletesOnlyOtherKeys } from './lock/cache-deletes.js';
 export { analyze } from './analyze.js';
 export type {
   AnalysisResult,

@@ -60,8 +60,12 @@ export const isOnePattern = (a: string, b: string): boolean =>
 
 function haveOtherArguments(...patterns: [string, string]): boolean {
   const [a, b] = patterns.map((pattern) => /^⟨(\w+\([^⟨⟩]*)\)⟩$/.exec(pattern)?.[1]?.split(/[(,]/));
-  return !!a && !!b && a[0] === b[0] && a.some((argument, at) => !matchEitherWay(argument, b[at] ?? '*'));
+  return !!a && !!b && a[0] === b[0] && haveOtherLiterals(a, b);
 }
+
+/** True if two calls of one builder make different keys. Null stands for an argument that is not known. */
+export const haveOtherLiterals = (a: readonly (string | null)[], b: readonly (string | null)[]): boolean =>
+  a.some((argument, at) => !matchEitherWay(argument ?? '*', b[at] ?? '*'));
 
 /** Within one request, `order:${from}` and `order:${to}` are two locks, so one pattern is not enough there. */
 export const isOneValue = (a: KeyReading, b: KeyReading): boolean =>

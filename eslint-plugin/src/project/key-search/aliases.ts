@@ -1,10 +1,12 @@
 /** Ways to name a lock's key that data flow from its literals does not reach. */
+import { haveOtherLiterals } from 'lockproof-engine';
 import { defineScan } from 'lockproof-engine/scans';
 import { propertyName } from 'lockproof-engine/syntax';
 import { holeName, outlineScript } from 'lockproof-engine/lua';
 import { stringValue } from '../../semantic/syntax/ast.js';
 import type { Node } from '../../support/types.js';
-import type { Part } from '../../semantic/strings/evaluate.js';
+import { isInvocation } from '../../semantic/syntax/functions.js';
+import { constantTextOf, type Part } from '../../semantic/strings/evaluate.js';
 import { nodesIn, searchPrograms } from '../../semantic/sources.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';
 import { matching } from '../../workspace/text-facts.js';
@@ -30,7 +32,15 @@ export function findOtherReads({ node }: Part): Node[] {
   if (!name) return [];
   return searchPrograms(node, name)
     .flatMap(nodesIn)
-    .filter((other) => other.type === node.type && !isDeclaration(other) && nameOfSource(other) === name);
+    .filter((other) => other.type === node.type && !isDeclaration(other) && nameOfSource(other) === name)
+    .filter((other) => isSetting(node) || !getsOtherLiteral(node, other));
+}
+
+/** True for `keyOf('price', id)` beside `keyOf('lock', id)`. */
+function getsOtherLiteral(own: Node, other: Node): boolean {
+  if (!isInvocation(own) || !isInvocation(other)) return false;
+  const [first, second] = [own, other].map((call) => call.arguments.map(constantTextOf));
+  return !!first && !!second && haveOtherLiterals(first, second);
 }
 
 const isDeclaration = ({ parent }: Node): boolean => !!parent?.type.startsWith('Import');
@@ -38,16 +48,18 @@ const isDeclaration = ({ parent }: Node): boolean => !!parent?.type.startsWith('
 /** Heuristic. It only adds places to examine. */
 const SETTINGS = /^(?:env|config\w*|settings)$/i;
 
+const isSetting = (node: Node): boolean =>
+  nodesIn(node).some((one) => one.type === 'Identifier' && SETTINGS.test(one.name));
+
 /** The word by which every file names the same outside value; null for a value of the request. */
 function nameOfSource(node: Node): string | null {
-  const isSetting = nodesIn(node).some((one) => one.type === 'Identifier' && SETTINGS.test(one.name));
   switch (node.type) {
     case 'Identifier':
       return bindingOf(node)?.defs[0]?.parent?.type === 'ImportDeclaration' ? node.name : null;
     case 'MemberExpression':
-      return isSetting || nameOfSource(node.object) ? propertyName(node) : null;
+      return isSetting(node) || nameOfSource(node.object) ? propertyName(node) : null;
     case 'CallExpression':
-      return (isSetting ? stringValue(node.arguments[0]) : null) ?? nameOfSource(node.callee);
+      return (isSetting(node) ? stringValue(node.arguments[0]) : null) ?? nameOfSource(node.callee);
     default:
       return null;
   }
