@@ -2,40 +2,122 @@
  * A function such as `save(key, value)` has no key of its own: it acts on those that its callers pass. So two parameters that are both
  * called `key` need not be one key.
  */
-import { compareKeys, type KeyReading } from 'lockproof-engine';
+import { compareKeys } from 'lockproof-engine';
+import { literalPartsOf } from 'lockproof-engine/key-patterns';
+import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { isPublished } from '../../workspace/manifests.js';
-import type { Node } from '../../support/types.js';
-import { asParameter, parametersOf } from '../syntax/functions.js';
+import type { FunctionNode, Node } from '../../support/types.js';
+import { memoize } from '../memoize.js';
+import { functionsAround } from '../syntax/ast.js';
+import { declaredParameterOf, isInvocation, parametersOf, patternOf } from '../syntax/functions.js';
 import type { Input } from '../syntax/inputs.js';
+import { bindingOf } from '../syntax/variables.js';
 import { callersOf } from '../resolution/references.js';
-import { fileOf, findFile, trySearch } from '../sources.js';
-import { evaluateString, keyPatternOf } from './evaluate.js';
+import { commandAt, fileOf, findFile, nodesIn, trySearch } from '../sources.js';
+import { evaluateString, keyPatternOf, type CallStack, type Part } from './evaluate.js';
 
 type KeyParameter = Omit<Input, 'option'>;
 
+interface PassedKey {
+  /** Null if the caller, or the key that it passes, is not known. */
+  readonly pattern: string | null;
+  /** The call that passes the key, or the key itself if it takes nothing from a caller. */
+  readonly place: Node;
+}
+
 const MAX_LEVELS = 3;
 
-/** The patterns of the keys that reach a parameter. Null if a caller, or a key that one passes, is not known. */
-function listPassedKeys({ fn, index }: KeyParameter, levels = MAX_LEVELS): KeyReading[] | null {
-  if (levels === 0 || !findFile(fn) || !parametersOf(fn)[index]) return null;
-  const { calls, escape, isExported } = callersOf(fn);
-  if (escape || calls.length === 0 || (isExported && isPublished(fileOf(fn).path))) return null;
-  const patternsOf = (argument: Node | undefined): KeyReading[] | null => {
-    const outer = argument && asParameter(argument);
-    if (outer) return listPassedKeys(outer, levels - 1);
-    const pattern = argument ? keyPatternOf(evaluateString(argument)) : '';
-    return /\w/.test(pattern) ? [{ pattern }] : null;
-  };
-  const passed = calls.map((call) => patternsOf(call.arguments[index]));
-  return passed.every((patterns) => patterns !== null) ? passed.flat() : null;
+const countLiterals = (parts: readonly Part[]): number => literalPartsOf(keyPatternOf(parts)).join('').length;
+
+/** The function whose parameter fills a hole of the key. */
+function findSupplied(parts: readonly Part[]): FunctionNode | undefined {
+  const names = parts.flatMap((part) => ('hole' in part ? nodesIn(part.node) : []));
+  const functions = names.flatMap((name) => {
+    const isRest = bindingOf(name)?.identifiers[0]?.parent.type === 'RestElement';
+    const declared: Node | undefined = bindingOf(name)?.defs[0]?.node;
+    return declaredParameterOf(name)?.fn ?? functionsAround(name).filter((fn) => isRest && fn === declared);
+  });
+  // The parameter of a callback in the key, as in `ids.map((id) => prefix + id)`, gets nothing from a caller.
+  return functions.find((fn) => !names.includes(fn));
 }
+
+/** The key as each caller completes it. The search goes on through the callers that add no text to it. */
+function listPassedKeys(key: Node, stack: CallStack = [], levels = MAX_LEVELS): PassedKey[] {
+  const parts = evaluateString(key, stack);
+  const [fn, place] = [findSupplied(parts), stack.at(-1) ?? key];
+  if (!fn)
+    return [
+      { pattern: countLiterals(parts) > 0 && levels === MAX_LEVELS ? keyPatternOf(parts) : null, place },
+    ];
+  if (levels === 0 || !findFile(fn)) return [{ pattern: null, place }];
+  const { calls, escape, isExported } = callersOf(fn);
+  const hasUnseenCaller = !!escape || calls.length === 0 || (isExported && isPublished(fileOf(fn).path));
+  const passed = calls.flatMap((call) => {
+    const completed = evaluateString(key, [...stack, call]);
+    return countLiterals(completed) > countLiterals(parts)
+      ? { pattern: keyPatternOf(completed), place: call }
+      : listPassedKeys(key, [...stack, call], levels - 1);
+  });
+  return hasUnseenCaller ? [...passed, { pattern: null, place: fn }] : passed;
+}
+
+const areDifferent = (one: PassedKey['pattern'], other: PassedKey['pattern']): boolean =>
+  one !== null && other !== null && compareKeys({ pattern: one }, { pattern: other }).value === 'different';
 
 /** True if two keys are never the same. Each is a pattern, or a parameter whose callers then have to be known. */
 export function areDifferentKeys(one: KeyParameter | string, other: KeyParameter | string): boolean {
   if (typeof one !== 'string' && typeof other !== 'string' && one.fn === other.fn) return false;
-  const patternsOf = (key: KeyParameter | string): KeyReading[] | null =>
-    typeof key === 'string' ? [{ pattern: key }] : listPassedKeys(key);
-  const first = trySearch(() => patternsOf(one));
-  const second = first && trySearch(() => patternsOf(other));
-  return !!second && first.every((a) => second.every((b) => compareKeys(a, b).value === 'different'));
+  const patternsOf = (key: KeyParameter | string): string[] | null => {
+    if (typeof key === 'string') return [key];
+    const parameter = parametersOf(key.fn)[key.index];
+    const passed = parameter && trySearch(() => listPassedKeys(patternOf(parameter)));
+    const patterns = (passed ?? []).map(({ pattern }) => pattern);
+    return passed && patterns.every((pattern) => pattern !== null) ? patterns : null;
+  };
+  const first = patternsOf(one);
+  const second = first && patternsOf(other);
+  return !!second && first.every((a) => second.every((b) => areDifferent(a, b)));
 }
+
+/** @param calls a command, and the calls that lead to it */
+function listKeysOfCommand([site, ...calls]: readonly Node[]): PassedKey[] {
+  const [key] = (site && findFile(site) && commandAt(site)?.keys) || [];
+  return (key && trySearch(() => listPassedKeys(key, calls.filter(isInvocation)))) ?? [];
+}
+
+/** The pattern of a key as it is written, unless that has no text. */
+function readOwnText(key: Node): string[] {
+  const parts = evaluateString(key);
+  return countLiterals(parts) > 0 ? [keyPatternOf(parts)] : [];
+}
+
+const isDataKey = ({ pattern }: PassedKey): boolean => pattern !== null && !hasLockWord(pattern);
+
+/**
+ * True if the callers of a command's function pass it keys, and none that an acquire gets. The acquire's keys have to be known. An
+ * unknown key of the command counts as one of them only in a file that calls both.
+ */
+export function isSentForOtherKeys(command: readonly Node[], acquire: readonly Node[]): boolean {
+  const passed = listKeysOfCommand(command);
+  if (!passed.some(isDataKey)) return false;
+  const acquired = listKeysOfCommand(acquire);
+  const mayMeet = (one: PassedKey, other: PassedKey): boolean =>
+    one.pattern === null && other.pattern !== null
+      ? fileOf(one.place) === fileOf(other.place)
+      : !areDifferent(one.pattern, other.pattern);
+  return acquired.length > 0 && !passed.some((one) => acquired.some((other) => mayMeet(one, other)));
+}
+
+/** True if the callers of a key's function pass it several keys, and no acquire beside the function or a caller gets one of them. */
+export const servesData: (key: Node) => boolean = memoize((key: Node) => {
+  const passed = trySearch(() => listPassedKeys(key)) ?? [];
+  const called = passed.filter(({ place }) => isInvocation(place));
+  if (new Set(called.map(({ pattern }) => pattern)).size < 2 || !called.some(isDataKey)) return false;
+  const acquired = [...new Set([key, ...called.map(({ place }) => place)].map(fileOf))]
+    .flatMap((file) => file.facts().commands)
+    .filter(({ options }) => options.nx)
+    .flatMap(({ call, keys }) =>
+      listKeysOfCommand([call]).flatMap(({ pattern }) => pattern ?? keys.flatMap(readOwnText)),
+    );
+  return called.some((one) => isDataKey(one) && acquired.every((other) => areDifferent(one.pattern, other)));
+}, false);

@@ -183,7 +183,7 @@ const isFrameworkHook = (contract: Node): boolean =>
   valuesOf(contract).every((one) => one.kind === 'package' && /^@(?:nestjs|angular)\//.test(one.name));
 
 /** An interface or a base class of a method that a package declares, and through which that package may call it. */
-function findForeignContract(fn: FunctionNode): Node | undefined {
+export function findForeignContract(fn: FunctionNode): Node | undefined {
   const mayDeclareLock = (name: Node): boolean =>
     name.parent && isClass(name.parent) ? hasLockWord(textOf(name)) : !isFrameworkHook(name);
   return familyOf(fn)

@@ -1,18 +1,20 @@
 /** The ways in which a token can get from the acquires of a lock to all of its releases and renewals. */
 import { hasPairedCaller, isAcquire, isPaired } from '../../../project/description/sites/index.js';
 import { isValueOfInstance } from '../../../project/description/sites/instance.js';
-import { perAcquisitionClass } from '../../../project/description/sites/own-object.js';
+import { handedOutClass, perAcquisitionClass } from '../../../project/description/sites/own-object.js';
 import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { isErrorHandled } from '../../../semantic/syntax/functions.js';
 import { findOptionalToken, findTokenBranch } from '../../../semantic/redis/optional-token.js';
-import { fileOf, spanOf } from '../../../semantic/sources.js';
+import { commandAt, fileOf, spanOf } from '../../../semantic/sources.js';
+import { servesData } from '../../../semantic/strings/passed-keys.js';
 import { overlaps } from '../../../support/spans.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { decline, unlessDeclined } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
 import { isRecord } from '../command/stored-value.js';
 import { mayRejectUnhandled } from '../command/unhandled.js';
+import { findForeignContract } from '../signature/change.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { carryExisting } from './existing.js';
 import { carryInField } from './field.js';
@@ -28,11 +30,13 @@ import type { SelectedLock } from './selection.js';
 type Carrier = (lock: SelectedLock) => TokenPlan | null;
 
 /** Least invasive first. */
-export const CARRIERS: readonly Carrier[] = [inExistingValue, inOwnField, inNewVariable];
+export const CARRIERS: readonly Carrier[] = [inExistingValue, inOwnField, inHandedOutObject, inNewVariable];
 
 /** Declines a lock whose commands no carrier could serve. */
 export function assertTakesCarrier({ sites, reported }: SelectedLock): void {
-  if (sites.length === 0) decline('otherCommand', reported);
+  // A general wrapper's command is no site of a lock by itself. Its calls are.
+  const [key] = commandAt(reported)?.keys ?? [];
+  if (sites.length === 0) decline(key && servesData(key) ? 'callersToken' : 'otherCommand', reported);
   const opaque = sites.find((site) => isAcquire(site) && !site.use.value);
   if (opaque) decline('convertedValue', opaque.call);
   // A blind branch is removed as a whole or stays for the callers without a token.
@@ -50,6 +54,18 @@ function inOwnField(lock: SelectedLock): TokenPlan | null {
   const { sites, leader } = lock;
   const owner = leader ?? (isInline(lock) ? null : perAcquisitionClass(sites));
   return owner && mayAddToken(lock) ? carryInField(sites, owner, !!leader) : null;
+}
+
+/** A package's type fixes the signatures of the lock's methods, so only the object can carry a token. */
+function inHandedOutObject(lock: SelectedLock): TokenPlan | null {
+  const { sites, leader } = lock;
+  const isForeign = sites.some(
+    ({ use, helper }) => use.role === 'release' && helper && findForeignContract(helper.fn),
+  );
+  const owner = isForeign && !leader ? handedOutClass(sites) : null;
+  const plan = owner && mayAddToken(lock) ? carryInField(sites, owner, false) : null;
+  plan?.caveats.push({ change: 'sameObject' });
+  return plan;
 }
 
 /** Each request makes a token or a lease, and passes it to its helpers, if it has any. */

@@ -1,10 +1,11 @@
 /** Recognises a lock class of which each request makes its own object. */
 import { calledOn, classOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, resultsOf } from '../../../semantic/syntax/functions.js';
+import { referencesTo } from '../../../semantic/resolution/references.js';
+import { activationOf, isResult, resultsOf } from '../../../semantic/syntax/functions.js';
 import { asConstant, bindingOf, declaratorOf } from '../../../semantic/syntax/variables.js';
 import type { ClassNode, Node } from '../../../support/types.js';
-import { hasPairedCaller, isAcquire, isPaired, type Site } from './index.js';
+import { hasPairedCaller, isAcquire, isPaired, withCallers, type Site } from './index.js';
 import { isSharedByIterations } from './shared-state.js';
 
 /** The class of the lock, if every request makes its own object and releases through that object. */
@@ -28,6 +29,15 @@ export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
     );
   };
   return sites.some(isPaired) && sites.every(usesOwnObject) ? owner : null;
+}
+
+/** The class of a lock that only a package calls, if the project makes a new object whenever that package asks for one. */
+export function handedOutClass(sites: readonly Site[]): ClassNode | null {
+  const [owner = null, another] = new Set(sites.flatMap(withCallers).map(({ call }) => classOf(call)));
+  if (!owner || another !== undefined || sites.some(isPaired)) return null;
+  const uses = referencesTo(owner).filter(({ parent }) => parent?.type !== 'TSTypeReference');
+  const isReturnedNew = ({ parent }: Node): boolean => parent?.type === 'NewExpression' && isResult(parent);
+  return uses.length > 0 && uses.every(isReturnedNew) ? owner : null;
 }
 
 function isFreshObject(expression: Node, use: Node, depth = 0): boolean {
