@@ -1,8 +1,17 @@
 /** Finds the id that an object or a module stores in all of its acquires, such as that of a leader's process. */
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import type { LockDescription } from '../../../project/description/lock.js';
-import { isAcquire, withCallers, type Site } from '../../../project/description/sites/index.js';
+import {
+  holdsOnEveryPath,
+  isAcquire,
+  isPaired,
+  listAcquiring,
+  withCallers,
+  type Site,
+} from '../../../project/description/sites/index.js';
 import { findHoldingInstance, isValueOfInstance } from '../../../project/description/sites/instance.js';
+import { isRecursive } from '../../../project/description/sites/requests.js';
+import { isShutdownHook } from '../../../project/description/sites/shutdown.js';
 import { isSharedState } from '../../../project/description/sites/shared-state.js';
 import type { JavaScriptUse, KeyUses } from '../../../project/description/uses/index.js';
 import { storedIn } from '../../../semantic/resolution/members.js';
@@ -35,9 +44,20 @@ export function findOwnerOfInstance(
     value: owner.value,
     isShown: owner.isShown && holds && competitors.length === 0,
     mayBeShared: !holds && (site.use.role === 'release' || !!site.use.command.value),
-    isSentByHolder: holds || site.use.role === 'renew' || stopsTimerOfLock(site, uses),
+    isSentByHolder:
+      holds || site.use.role === 'renew' || stopsTimerOfLock(site, uses) || endsOwnSection(site, all),
   };
 }
+
+/** True if only the object's own sections send a release, and its shutdown hook, which has the same id. */
+const endsOwnSection = (site: Site, all: readonly Site[]): boolean =>
+  isPaired(site) &&
+  holdsOnEveryPath(site, (one) => {
+    if (one.partners.length > 0 || isRecursive(one)) return true;
+    if (classOf(one.call) !== classOf(site.call)) return false;
+    if (listAcquiring(all).some(({ call }) => activationOf(call) === activationOf(one.call))) return true;
+    return one.helper?.callers.length ? null : isShutdownHook(one);
+  });
 
 /** True for an acquire, such as a migration's, whose function has its own release, and whose file never sends this command. */
 const isSectionElsewhere = (acquire: Site, site: Site, all: readonly Site[]): boolean =>
