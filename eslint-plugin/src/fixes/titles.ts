@@ -47,6 +47,7 @@ export const SUGGESTIONS = {
   releaseAfterCommit: { en: 'Release the lock after the commit', zh: '提交事务后再释放锁' },
   awaitAcquire: { en: 'Wait for the reply of the acquire', zh: '等待加锁的结果' },
   awaitWork: { en: 'Wait for the work before the release', zh: '等工作结束再释放锁' },
+  returnOutcome: { en: 'Return whether the lease was renewed', zh: '返回续期是否成功' },
   stopWhenLost: { en: 'Stop the work when the lease is lost', zh: '租约丢失时中止工作' },
   warnWhenLost: {
     en: 'Log it when the lock was lost before its release',

@@ -7,9 +7,10 @@ import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.j
 import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { callersOf } from '../../../semantic/resolution/references.js';
-import { isDropped, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { hasNodeOfType, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { holderOf, isDropped, testsOf } from '../../../semantic/flow/reply-uses.js';
+import { hasNodeOfType, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
+import { asConstant } from '../../../semantic/syntax/variables.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { matchHeldFlag } from '../command/match/held.js';
@@ -84,7 +85,7 @@ const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({
 export function throwWhenLost(renewal: CallExpression, { baselineTrace }: Finding): Draft | null {
   if (isInHelperOfTimer(renewal)) decline('onTimer', renewal);
   const edits = stopAtRenewal(renewal, new Names());
-  if (!edits) return null;
+  if (!edits) return returnOutcome(renewal);
   return {
     ...stopWhenLost(edits),
     verify: (verifier) => {
@@ -93,6 +94,20 @@ export function throwWhenLost(renewal: CallExpression, { baselineTrace }: Findin
       return isWrong ? new Obstacle('outcomeHidden', spanOf(renewal)) : null;
     },
   };
+}
+
+/** A helper that only renews and logs has no work to stop. It returns the outcome, if its callers are all outside the project. */
+function returnOutcome(renewal: CallExpression): Draft | null {
+  const [fn, outcome] = [functionOf(renewal), asConstant(holderOf(replyNode(renewal)))];
+  const statements = statementsIn(fn?.body);
+  const last = statements?.at(-1);
+  if (!fn || !outcome || !last || fn.returnType || statementOf(renewal)?.parent !== fn.body) return null;
+  const onlyRenews = nodesOfType(fn.body, 'CallExpression').every(
+    (call) => contains(renewal, call) || isLogCall(call),
+  );
+  const { calls, escape } = callersOf(fn);
+  if (!onlyRenews || hasNodeOfType(fn.body, 'ReturnStatement') || calls.length > 0 || escape) return null;
+  return { title: 'returnOutcome', edits: [insertAfter(last, `return ${outcome.name};`)] };
 }
 
 /** Such a helper cannot stop the work: its error would reach only the timer, and it sees no flag of the work. */
