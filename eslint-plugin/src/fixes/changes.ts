@@ -132,8 +132,8 @@ export const CHANGES = {
     zh: '有测试仍使用旧的函数签名，需要传入令牌',
   },
   tokenNotFollowed: {
-    en: 'No run has led from the acquire to this call, which now acts only within the same request',
-    zh: '没有一次运行从加锁处到达这个调用，而它现在只在同一个请求内才会生效',
+    en: 'This call now acts only if its own request has acquired the lock, which could not be confirmed',
+    zh: '这个调用现在只在所在请求自己加了锁时才生效，而这一点未能确认',
   },
   newerClient: {
     en: 'The new call needs Spring Data Redis 2.1 or later',

@@ -49,8 +49,8 @@ export const REASONS = {
     zh: '辅助函数另有类型、重载或装饰器声明：请在那里也加上令牌参数',
   },
   defectRemains: {
-    en: 'the rewritten lock still had a finding when it was run',
-    zh: '改写后的锁在运行时仍有问题',
+    en: 'the lock would have a finding even with the fix',
+    zh: '即使修复之后，这把锁仍有问题',
   },
   deferredOperand: {
     en: 'an operand of the deferred call changes later: copy it to a variable first',
@@ -196,8 +196,8 @@ export const REASONS = {
     zh: '生成修复时出错',
   },
   tooManySteps: {
-    en: 'verifying a fix took more steps than one plan may use',
-    zh: '验证修复所需的步数超出了单次规划的上限',
+    en: 'the lock has too many callers and paths to check a fix on all of them',
+    zh: '这把锁的调用方和路径太多，无法逐一检查修复',
   },
   tooManyLocks: {
     en: 'the file has more than 200 locks: split it into smaller files',

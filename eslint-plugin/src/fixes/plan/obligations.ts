@@ -29,10 +29,10 @@ function describeRefutation(defect: Defect, at: Span | null): Obstacle {
   const obligation = obligationRefutedBy(defect);
   const { en, zh } = obligation
     ? OBLIGATIONS[obligation].failure
-    : { en: 'it had a finding', zh: '它仍有问题' };
+    : { en: 'the lock would have a finding', zh: '这把锁仍有问题' };
   return new Obstacle('defectRemains', at, {
-    en: `when the rewritten code was run, ${en} (\`${defect}\`)`,
-    zh: `运行改写后的代码时，${zh}（\`${defect}\`）`,
+    en: `even with the fix, ${en}: repair this line first`,
+    zh: `即使修复之后，${zh}：请先修好这一行`,
   });
 }
 

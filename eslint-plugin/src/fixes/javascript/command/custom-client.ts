@@ -8,6 +8,7 @@ import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { nodesIn, searchPrograms, textOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { sentNameOf } from './operands.js';
 
 /** By a word that its file contains. */
 type Settings = Readonly<Record<string, (node: Node) => boolean>>;
@@ -62,5 +63,5 @@ export const mayConvertText = (from: Node): boolean => listSettings(REPLY_SETTIN
 export const repliesWithText = ({ op, call, callback }: RedisCommand): boolean =>
   op === 'get' &&
   call.arguments.length === (callback ? 2 : 1) &&
-  /^get(?:Async)?$/i.test(calleeName(call) ?? '') &&
+  /^get(?:Async)?$/i.test(sentNameOf(call)) &&
   !mayConvertText(call);

@@ -42,7 +42,7 @@ export interface Ttl {
 }
 
 /** The method that a call names, also through `promisify`, or the first word of a raw command. */
-function sentNameOf(call: CallExpression): string {
+export function sentNameOf(call: CallExpression): string {
   const [name, made] = [calleeName(call) ?? '', resolve(call.callee)];
   const [first] = call.arguments;
   if (isWrittenAsRaw(name))

@@ -48,8 +48,8 @@ export const RENEWAL_REASONS = {
     zh: '只有带 NX 和 TTL 的 SET 才能续期：请只用这一条命令加锁',
   },
   notRenewed: {
-    en: 'a run of the fixed code did not renew this lock: give it a token that no other key uses',
-    zh: '运行修复后的代码时，这把锁没有被续期：请给它一个不与其他键共用的令牌',
+    en: 'a renewal would not find this lock: give it a token that no other key uses',
+    zh: '续期时会找不到这把锁：请给它一个不与其他键共用的令牌',
   },
   outcomeHidden: {
     en: 'the result of this helper does not say whether it has renewed the lock: let it return true only after a renewal, and test that',
@@ -88,8 +88,8 @@ export const RENEWAL_REASONS = {
     zh: '不改动共用的函数签名，租约就传不到这次写入：请把租约传过去，或改用带条件的写入',
   },
   writesAfterLoss: {
-    en: 'in a run of the fixed code, this write still followed a lost lease: make it a guarded write',
-    zh: '运行修复后的代码时，租约丢失后这次写入仍然执行了：请改用带条件的写入',
+    en: 'this write could still follow a lost lease: make it a guarded write',
+    zh: '租约丢失后这次写入仍可能执行：请改用带条件的写入',
   },
 } satisfies Texts<string>;
 

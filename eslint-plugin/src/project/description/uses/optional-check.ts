@@ -2,7 +2,7 @@
 import { alwaysExits } from 'lockproof-engine/syntax';
 import { asParameter } from '../../../semantic/syntax/functions.js';
 import { widenTest } from '../../../semantic/flow/reply-uses.js';
-import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
+import { bindingOf, declaratorOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { nextStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import { findComparison, standDirectlyBefore } from './guard.js';
@@ -44,5 +44,10 @@ function findOptionalToken(read: JavaScriptUse, { call }: JavaScriptUse): Node |
   const testsToken = readsOf(parameter.variable)
     .map((one) => widenTest(one))
     .some(({ node, isPositive }) => node === tokenTest && isPositive);
-  return testsToken && nextStatement(outer) === statementOf(call) ? owner : null;
+  // The command's function may be made just above it, as by `promisify`.
+  const made = declaratorOf(bindingOf(call.callee))?.parent;
+  const next = nextStatement(outer);
+  return testsToken && (made && next === made ? nextStatement(made) : next) === statementOf(call)
+    ? owner
+    : null;
 }
