@@ -1,4 +1,5 @@
 /** Finds the keys on the explored paths and classifies each with the evidence table. */
+import { deletesOnlyOtherKeys } from '../lock/cache-deletes.js';
 import { annotationOf, matchesSetting } from '../explore/candidates.js';
 import { comparesToken, creationKind } from '../explore/commands.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
@@ -56,7 +57,11 @@ export function classifyKeys(
       .filter((key) => !isOtherWriteOfScript(key));
   const keys = traces.flatMap(keysOn);
   const paired = classifyPaired(
-    [...keys, ...[...keys.flatMap(failurePaths), ...paths.pairs()].flatMap(keysOn)],
+    [
+      ...keys,
+      ...keys.flatMap(failurePaths).flatMap(keysOn),
+      ...[...paths.pairs()].flatMap(keysOn).filter((key) => !isOfCache(key, [key])),
+    ],
     assumedLocks,
   );
   const releaseOnly = classifyReleaseOnly(context, traces, paired);
@@ -65,6 +70,15 @@ export function classifyKeys(
     ...releaseOnly,
     ...classifyAcquireOnly(context, keys, paired, confirmedPatterns(releaseOnly)),
   ];
+}
+
+/** True if the only use of a key is a delete that never gets it from a caller. @param acquired the keys that the file acquires */
+function isOfCache({ keyState, uses, baselineTrace }: KeyOnPath, acquired: readonly KeyOnPath[]): boolean {
+  const alike = acquired.map((key) => key.keyState).filter(({ pattern }) => pattern === keyState.pattern);
+  return (
+    uses.length > 0 &&
+    uses.every(({ command }) => deletesOnlyOtherKeys(command, alike, baselineTrace.context))
+  );
 }
 
 function classifyKey(key: KeyOnPath, isKnownLock: boolean): ClassifiedKey {
@@ -145,6 +159,7 @@ function classifyReleaseOnly(
   const classified = [...findPreheldKeys(traces, isKnownLock)]
     .filter(({ keyState: { pattern } }) => confirmed.has(pattern) || !excluded.has(pattern))
     .map(({ baselineTrace, keyState }) => keyOnPath(baselineTrace, keyState, traces))
+    .filter((key) => !isOfCache(key, paired))
     .map((key) =>
       classifyKey(
         key,

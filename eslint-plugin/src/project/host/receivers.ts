@@ -8,7 +8,7 @@ import { declaredProperty } from '../../semantic/resolution/members.js';
 import { isClass, membersOf } from '../../semantic/syntax/ast.js';
 import { supertypesOf } from '../../semantic/types/contracts.js';
 import { select, valuesOf, type Definition } from '../../semantic/resolution/definitions.js';
-import { areDifferentKeys } from '../../semantic/strings/passed-keys.js';
+import { areDifferentKeys, isSentForOtherKeys } from '../../semantic/strings/passed-keys.js';
 import { FILE, IMPLEMENTERS, RECEIVERS, type Reach } from '../../semantic/reach.js';
 import { hasOwnLocks } from '../../semantic/resolution/references.js';
 import {
@@ -51,6 +51,7 @@ export const createReceiverHost = (model: Model): ReceiverHost => ({
     );
   },
   areDifferentKeys,
+  isSentForOtherKeys,
   resemblesHelper(callee) {
     const method = propertyName(callee);
     const helpers = isOpen(callee) ? helpersReceivedBy(model, findFile(callee)) : [];

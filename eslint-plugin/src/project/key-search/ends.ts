@@ -1,7 +1,8 @@
 /** Follows strings forward, and keeps the places at which they have become a lock's key. */
 import { isWrittenAsRaw } from 'lockproof-engine';
 import { isDistinctive, isPieceOf, isSpellingOf } from 'lockproof-engine/key-patterns';
-import { calleeName, functionOf } from '../../semantic/syntax/ast.js';
+import { calleeName } from '../../semantic/syntax/ast.js';
+import { senderOf } from '../../semantic/syntax/functions.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import { evaluateString, keyPatternsOf } from '../../semantic/strings/evaluate.js';
 import { traceValue, type Flow } from '../../semantic/flow/trace.js';
@@ -43,7 +44,7 @@ export function traceKey(
   const patternAt = ({ node, stack }: Flow['source']): string => {
     const [whole = '*', ...shorter] = keyPatternsOf(evaluateString(node, stack));
     const pattern = shorter.find((one) => patterns.some((own) => isSpellingOf(own, one))) ?? whole;
-    return (stack.length > 0 && isWrapper(functionOf(node), node) ? findSuffix(pattern) : null) ?? pattern;
+    return (stack.length > 0 && isWrapper(senderOf(node), node) ? findSuffix(pattern) : null) ?? pattern;
   };
   const follows = (built: Flow): boolean => {
     const pattern = patternAt(built);

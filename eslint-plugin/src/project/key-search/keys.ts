@@ -12,11 +12,18 @@ import { listActs, type FileLock } from '../../locks/index.js';
 import { classOf, functionOf } from '../../semantic/syntax/ast.js';
 import { argumentOfJson } from '../../semantic/effects/built-ins.js';
 import { targetOf } from '../../semantic/resolution/definitions.js';
-import { activationOf, asParameter, isInvocation, parametersOf } from '../../semantic/syntax/functions.js';
-import { areDifferentKeys } from '../../semantic/strings/passed-keys.js';
+import {
+  activationOf,
+  asParameter,
+  declaredParameterOf,
+  isInvocation,
+  parametersOf,
+  senderOf,
+} from '../../semantic/syntax/functions.js';
+import { areDifferentKeys, servesData } from '../../semantic/strings/passed-keys.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import { commandsIn, fileOf, nodesIn, textOf } from '../../semantic/sources.js';
-import { findStringArgument } from '../../semantic/flow/string-argument.js';
+import { findMappedList, findStringArgument } from '../../semantic/flow/string-argument.js';
 import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings/evaluate.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
@@ -27,38 +34,49 @@ export function listKeys(lock: FileLock): Node[] {
   const { acquire, reads } = lock;
   const keys = [...listActs(lock), ...reads].flatMap(({ keyNode, call, command }, index) => {
     const key = keyNode ?? command?.keys[0];
-    return key && (index === 0 || !isWrapper(functionOf(call), key)) ? key : [];
+    return key && (index === 0 || !isWrapper(contains(call, key) ? senderOf(key) : functionOf(call), key))
+      ? key
+      : [];
   });
   if (acquire?.isSentElsewhere) keys.push(...findKeysInHelper(acquire.call));
   return [...new Set([...keys, ...keys.flatMap(findNamesakes)])];
 }
 
-/** True for a function such as `cache.del(key)`, which serves any key. */
+/** True for a function such as `cache.del(key)`, which serves any key. Its name may say so, or its callers may show it. */
 export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
-  const name = (fn && functionName(fn))?.replace(OWNER_SUFFIX, '') ?? '';
-  const isGeneric =
+  if (!fn) return false;
+  const name = functionName(fn)?.replace(OWNER_SUFFIX, '') ?? '';
+  const isNamedSo =
     isGenericName(name) ||
     storesAnyValue(fn, name) ||
     /^(?:redis|cache|safe)?(?:p?set(?:nx|ex|if\w+|with\w+)?|del|delete|get|p?expire|exists)(?:key|cache|value)?$/i.test(
       name,
     );
+  const sent = isNamedSo ? null : findOnlyCommand(fn, key);
+  if (!isNamedSo && !sent) return false;
   const parts = evaluateString(key);
-  return (
-    isGeneric &&
-    !hasLockWord(`${name} ${keyPatternOf(parts)}`) &&
-    (parts.some(
-      ({ node }) => asParameter(node)?.fn === fn || (restIndexOf(node) !== null && functionOf(node) === fn),
-    ) ||
-      findStringArgument(key)?.fn === fn)
-  );
+  const takesKey =
+    parts.some(
+      ({ node }) =>
+        declaredParameterOf(node)?.fn === fn || (restIndexOf(node) !== null && senderOf(node) === fn),
+    ) || (findStringArgument(key) ?? findMappedList(key))?.fn === fn;
+  return takesKey && !hasLockWord(`${name} ${keyPatternOf(parts)}`) && (!sent || servesData(sent));
+}
+
+/** The key of the one command that a function sends, unless that acquires or compares, or the code around it is named after locks. */
+function findOnlyCommand(fn: FunctionNode, key: Node): Node | null {
+  const [command, another] = commandsIn(fn);
+  if (!command || another || !functionName(fn) || !contains(fn, key)) return null;
+  const isPlain = command.op === 'del' || command.op === 'expire' || command.op === 'get';
+  return isPlain && !hasLockWord(placeOf(command.call).words) ? (command.keys[0] ?? null) : null;
 }
 
 /**
  * True for a `put(key, value)` under any name. With NX or XX it may be a lock's own helper, so there the name has to agree, unless it
  * encodes the value as JSON, which a token does not need.
  */
-function storesAnyValue(fn: FunctionNode | null, name: string): boolean {
-  const [command, another] = fn ? commandsIn(fn) : [];
+function storesAnyValue(fn: FunctionNode, name: string): boolean {
+  const [command, another] = commandsIn(fn);
   if (!command?.value || another) return false;
   const encoded = argumentOfJson(resolve(command.value), 'stringify');
   if (asParameter(encoded ?? command.value)?.fn !== fn) return false;
@@ -75,8 +93,8 @@ function storesAnyValue(fn: FunctionNode | null, name: string): boolean {
 export function listKeyParameters(key: Node): number[] {
   const positions = evaluateString(key)
     .flatMap((part) => ('hole' in part ? nodesIn(part.node) : []))
-    .flatMap((node) => asParameter(node) ?? [])
-    .flatMap(({ fn, index }) => (fn === functionOf(key) ? index : []));
+    .flatMap((node) => declaredParameterOf(node) ?? [])
+    .flatMap(({ fn, index }) => (fn === senderOf(key) ? index : []));
   return new Set(positions).size > 1 ? [...new Set(positions)] : [];
 }
 
@@ -86,7 +104,7 @@ export function listComposedKeys({ acquire, releases }: FileLock): Part[][] {
     const fn = isSentElsewhere && isInvocation(call) ? targetOf(call.callee) : null;
     return (fn ? fileOf(fn).facts().commands : [])
       .flatMap(({ keys }) => keys)
-      .filter((key) => functionOf(key) === fn && isWrapper(fn, key) && listKeyParameters(key).length > 0)
+      .filter((key) => senderOf(key) === fn && isWrapper(fn, key) && listKeyParameters(key).length > 0)
       .map((key) => evaluateString(key, [call]));
   });
 }

@@ -1,9 +1,11 @@
 /** The calls in one file that receive a key, as plain data. Each is a use of the lock, or a gap if no command explains it. */
+import { areReadAlike, deletesOnlyOtherKeys, readKey } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { outlineScript } from 'lockproof-engine/lua';
 import { markRead } from 'lockproof-engine/reads';
 import { isForcedName } from 'lockproof-engine/vocabulary';
+import type { TracedCommand } from '../../locks/index.js';
 import { bindingOf, isReassigned } from '../../semantic/syntax/variables.js';
 import { addTo, groupBy } from '../../support/groups.js';
 import { fileOf, type SourceFile } from '../../semantic/sources.js';
@@ -25,6 +27,8 @@ import { targetOf } from '../../semantic/resolution/definitions.js';
 import { resultsOf } from '../../semantic/syntax/functions.js';
 import { FILE, type Reach } from '../../semantic/reach.js';
 import { evaluateString, keyPatternOf } from '../../semantic/strings/evaluate.js';
+import { isSentForOtherKeys } from '../../semantic/strings/passed-keys.js';
+import { findMappedList } from '../../semantic/flow/string-argument.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import { matching } from '../../workspace/text-facts.js';
 import { defineQuery } from '../cache/queries.js';
@@ -55,7 +59,22 @@ const MAY_RE_EXPORT = matching(/\bexport\s*(?:\*|\{[^}]*\}\s*from)|[:=.]\s*requi
 const listTracedUses = defineQuery('traced', (model, path: string): [string, Use[]][] => {
   const file = model.files.mayContainLock(path) ? model.open(path) : null;
   if (!file) return [];
-  return [...groupBy(file.locks().commands, patternOfKey)].flatMap(([pattern, sent]): [string, Use[]][] =>
+  const { commands, analysis } = file.locks();
+  // A store's own record stands for every key with its prefix, but a delete that only a cache calls is no use of it.
+  const isOfCache = ({ command, effect, trace }: TracedCommand): boolean =>
+    deletesOnlyOtherKeys(
+      command,
+      analysis.locks
+        .map(({ keyState }) => keyState)
+        .filter(({ key }) => areReadAlike(readKey(key), readKey(effect.key))),
+      trace.context,
+    );
+  return [
+    ...groupBy(
+      commands.filter((one) => !isOfCache(one)),
+      patternOfKey,
+    ),
+  ].flatMap(([pattern, sent]): [string, Use[]][] =>
     pattern === null ? [] : [[pattern, describeUses(file, sent)]],
   );
 });
@@ -74,7 +93,7 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
     const command = file.facts().commandOf.get(call);
     return call.arguments.flatMap(flattenArgument).flatMap((argument) => {
       const pattern = evaluate(keyYieldedBy(argument, reach));
-      if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern) return [];
+      if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern || prefixesOtherKeys(call)) return [];
       return describeCall(call, command?.keys.includes(argument) ? command : null)
         .filter(() => !command || !comparesTracedToken(command, tracedCalls))
         .map((each): [string, Use | Gap] => [pattern, each]);
@@ -93,6 +112,17 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
     for (const [pattern, each] of typeof part === 'string' ? describeBody(part, calls) : describe(part))
       addTo(references, pattern, each);
   return references;
+}
+
+/** True within a store's `del(keys.map(addPrefix))` that only a cache calls. No run has a list of keys for it. */
+function prefixesOtherKeys(call: CallExpression): boolean {
+  const { commands } = fileOf(call).facts();
+  const own = commands.find(({ op, call: sent, keys: [key] }) => {
+    const map = op === 'del' && key && findMappedList(key)?.map;
+    return map && (sent === call || map === call);
+  });
+  const acquires = commands.filter(({ options }) => options.nx);
+  return !!own && acquires.length > 0 && acquires.every((one) => isSentForOtherKeys([own.call], [one.call]));
 }
 
 /**

@@ -19,7 +19,8 @@ import {
 } from '../syntax/ast.js';
 import { argumentOfJson, qualifiedNameOf, TYPE_TESTS } from '../effects/built-ins.js';
 import { targetOf } from '../resolution/definitions.js';
-import { parametersOf, patternOf } from '../syntax/functions.js';
+import { resolve } from '../resolution/values.js';
+import { parametersOf, patternOf, senderOf } from '../syntax/functions.js';
 import { conditionsOf, isEquality, type Condition } from './reply-uses.js';
 import { fileOf } from '../sources.js';
 import { logCallAround } from './trace.js';
@@ -46,13 +47,21 @@ function assumeString(fn: FunctionNode, index: number, followsCalls: boolean): S
 
 /** The parameter whose string an expression yields, and in which form. */
 export function findStringArgument(expression: Node): (StringArgument & { readonly form: Form }) | null {
-  const fn = functionOf(expression);
+  const fn = senderOf(expression);
   for (const index of fn?.params.keys() ?? []) {
     const argument = fn && assumeString(fn, index, true);
     const form = argument && formOf(expression, argument);
     if (form) return { ...argument, form };
   }
   return null;
+}
+
+/** For `keys.map(addPrefix)`, the parameter that has the list, and that call. */
+export function findMappedList(expression: Node): (StringArgument & { readonly map: CallExpression }) | null {
+  const map = resolve(expression);
+  const list = map.type === 'CallExpression' && calleeName(map) === 'map' && calledOn(map);
+  const argument = list && findStringArgument(list);
+  return argument && bindingOf(list) === argument.variable ? { ...argument, map } : null;
 }
 
 /** Null for an expression that may yield anything else. */

@@ -101,8 +101,11 @@ export function isCollection(expression: Node, reach: Reach): boolean {
   return definitions.length > 0 && definitions.every(createsCollection);
 }
 
-const createsCollection = ({ node }: Definition): boolean =>
-  node?.type === 'NewExpression' && NOT_REDIS.has(propertyName(node.callee) ?? '');
+function createsCollection({ node }: Pick<Definition, 'node'>): boolean {
+  if (node?.type !== 'NewExpression') return false;
+  const name = propertyName(node.callee) ?? '';
+  return name === 'Proxy' ? createsCollection({ node: node.arguments[0] ?? null }) : NOT_REDIS.has(name);
+}
 
 /** Empty if the definition says nothing. */
 export function clientsOf(definition: Definition, reach: Reach): NonNullable<Client>[] {

@@ -35,6 +35,7 @@ import {
   invocationOf,
   isInTryHandler,
   isInvocation,
+  senderOf,
 } from '../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { DISPATCH, PROJECT } from '../../../semantic/reach.js';
@@ -275,6 +276,8 @@ export function findClientBehind(use: JavaScriptUse, mayUse: (operand: Node) => 
   const { call, command, wrappers } = use;
   const [fn, [key], { receiver }] = [functionOf(command.call), command.keys, command];
   if (!receiver || !fn || !key || wrappers.length !== 1 || isOptionalChain(call)) return null;
+  // A pool only lends its client.
+  if (fn !== senderOf(key)) return null;
   if (!calledOn(command.call) && !isBoundToPromiseClient(command.call, receiver)) return null;
   const passesKeyOn = (asParameter(key) ?? restIndexOf(key) !== null) && liftKey(key, wrappers);
   if (!passesKeyOn || listOtherTargets(use).length > 0) return null;

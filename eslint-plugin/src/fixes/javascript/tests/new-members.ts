@@ -1,5 +1,6 @@
 /** Adds a method to a hand-written double. The method reaches the double's stubs through `this`, so it also sees those that a test replaces. */
 import { isTypeScript, sourceOf, textOf } from '../../../semantic/sources.js';
+import { isOptional } from '../../../semantic/syntax/functions.js';
 import type { CallExpression, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { endOfLine } from '../import/text.js';
@@ -32,6 +33,8 @@ export function forwardToMember(
   const { params, returnType } = member.value;
   const names = params.flatMap((one) => (one.type === 'Identifier' ? one.name : []));
   if (names.length < params.length || names.length > call.arguments.length) return null;
+  // The new method takes its token before an optional parameter, and one key in place of a list.
+  if (params.some(isOptional) || call.arguments.some(({ type }) => type === 'ArrayExpression')) return null;
   const head = `${replacement}(${params.map(textOf).join(', ')})${returnType ? textOf(returnType) : ''}`;
   return [
     insertAfter(member, lines('', block(head, `return this.${textOf(member.key)}(${names.join(', ')});`))),

@@ -34,6 +34,9 @@ export interface SelectedRequest extends RacingRun {
 export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock | Obstacle> {
   const { file, node, cause, fallbackCaller, caller = fallbackCaller } = reported;
   const listed = new Map<Node, Site>();
+  // Any other request is inline, and moves as a whole lock.
+  const isBehindCall = ({ inner, use }: Site): boolean =>
+    !!inner || (use.wrappers.length > 0 && use.command.call === node);
   for (const run of listRacingRuns(file, node, caller?.path)) {
     if (caller && !makesCall(run, caller)) continue;
     if ([...listed.values()].some((earlier) => repeatsRequest(run, earlier))) continue;
@@ -41,7 +44,7 @@ export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock
     const select = getOrInsert(known, run.sighting, () => lazy(() => selectRequest(run)));
     const lock = catchObstacle(select);
     if (lock instanceof Obstacle) yield lock;
-    else if (lock?.request?.sites.some(({ inner }) => inner) && !listed.has(lock.reported)) {
+    else if (lock?.request?.sites.some(isBehindCall) && !listed.has(lock.reported)) {
       listed.set(lock.reported, lock.request.acquire);
       yield lock;
     }

@@ -1,6 +1,6 @@
 /** The operands and replies of commands that a function such as `cache.del(key)` forwards for any key. */
 import { isOneValue } from 'lockproof-engine';
-import { isFunction } from 'lockproof-engine/syntax';
+import { contains, isFunction } from 'lockproof-engine/syntax';
 import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { argumentOfJson } from '../../../semantic/effects/built-ins.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
@@ -11,17 +11,24 @@ import {
   invocationOf,
   isErrorHandled,
   resultsOf,
+  senderOf,
   type Invocation,
 } from '../../../semantic/syntax/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.js';
 import { commandsIn } from '../../../semantic/sources.js';
 import {
   argumentOfSerialiser,
+  findMappedList,
   findStringArgument,
   isSkipped,
   type StringArgument,
 } from '../../../semantic/flow/string-argument.js';
-import { evaluateKey, evaluateString, type CallStack } from '../../../semantic/strings/evaluate.js';
+import {
+  evaluateKey,
+  evaluateString,
+  identityOf,
+  type CallStack,
+} from '../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
@@ -32,13 +39,18 @@ import type { JavaScriptUse } from './index.js';
 type Parameter = Pick<StringArgument, 'index' | 'variable'> & { readonly isRest?: boolean };
 
 /**
- * The function that sends a command, also within a `new Promise` that its callback settles. Or the one that passes it on by this
- * call, also from a callback as in `retry(() => super.del(key))`.
+ * The function that sends a command, also through a pool, or within a `new Promise` that its callback settles. Or the one that passes
+ * it on by this call, also from a callback as in `retry(() => super.del(key))`.
  */
 export function wrapperAround(call: Node, command: RedisCommand): FunctionNode | null {
-  const fn = call === command.call && !command.callback ? functionOf(call) : activationOf(call);
+  const [key = call] = command.keys;
+  const fn = call === command.call && !command.callback ? senderOfCall(call, key) : activationOf(call);
   return fn && isFunction(fn) ? fn : null;
 }
+
+/** A command may get its key from a list that another function builds. */
+const senderOfCall = (call: Node, key: Node): FunctionNode | null =>
+  contains(call, key) ? senderOf(key) : functionOf(call);
 
 /** Translates an operand of a command to the argument that a wrapper's caller passes for it. */
 export function liftOperand(
@@ -71,17 +83,28 @@ export const isBranchForLists = (call: Node, parameter: StringArgument): boolean
   isSkipped(call, parameter) &&
   commandsIn(parameter.fn).some(
     (other) =>
-      other.op === 'del' && functionOf(other.call) === parameter.fn && !isSkipped(other.call, parameter),
+      other.op === 'del' &&
+      wrapperAround(other.call, other) === parameter.fn &&
+      !isSkipped(other.call, parameter),
   );
 
 export const liftKey = (key: Node | undefined, wrappers: CallStack): Node | null =>
   liftOperand(key, wrappers, (node) => keyParameterOf(node) ?? asParameter(node));
 
+/** The `key` of `[key]`. Any other expression stays as it is. */
+export function unpackKey(key: Node): Node {
+  const [only, ...others] = key.type === 'ArrayExpression' ? key.elements : [];
+  return only && only.type !== 'SpreadElement' && others.length === 0 ? only : key;
+}
+
 /**
  * The argument that tells the keys of one lock apart, where a wrapper builds the key: the `id` of `del('lock', id)`. Null if
  * several vary.
  */
-export function findVaryingArgument(key: Node, { arguments: args }: Invocation): Node | null {
+export function findVaryingArgument(key: Node, call: Invocation): Node | null {
+  const { arguments: args } = call;
+  const mapped = findMappedList(key);
+  if (mapped) return argumentFor(mapped, call);
   const parts = listKeyParameters(key).flatMap((index) => args[index] ?? []);
   if (parts.length === 0) return args[0] ?? key;
   const [varying, another] = parts.filter((one) => evaluateString(one).some((part) => 'hole' in part));
@@ -93,7 +116,10 @@ export function findVaryingArgument(key: Node, { arguments: args }: Invocation):
 /** An expression for the whole key of a use, with the calls that bind its parameters. */
 export function wholeKeyOf({ command, key, wrappers }: JavaScriptUse): [Node, CallStack] {
   const [sent] = command.keys;
-  return sent && wrappers.length > 0 && listKeyParameters(sent).length > 0 ? [sent, wrappers] : [key, []];
+  if (!sent || wrappers.length === 0) return [key, []];
+  const [whole, passed] = [evaluateString(sent, wrappers), evaluateString(key)].map(identityOf);
+  const addsToKey = whole !== passed && !!whole?.includes(passed ?? '');
+  return addsToKey || listKeyParameters(sent).length > 0 ? [sent, wrappers] : [key, []];
 }
 
 export const haveOneKeyValue = (one: JavaScriptUse, other: JavaScriptUse): boolean =>
@@ -120,7 +146,7 @@ function formOfReply({ wrappers, command }: JavaScriptUse): ReplyForm {
   const isReply = (node: Node): boolean =>
     listOutcomes(node).every((one) => (given ? bindingOf(one) === bindingOf(given) : one === command.call));
   const results = resultsOf(fn)
-    .flatMap(listResolved)
+    .flatMap((result) => listResolved(result, command))
     .flatMap((result) => listOutcomes(result));
   const converted = results.filter((result) => !isReply(result));
   if (converted.length === 0) return 'text';
@@ -130,9 +156,10 @@ function formOfReply({ wrappers, command }: JavaScriptUse): ReplyForm {
   return converted.every(isErrorHandled) ? 'jsonOrText' : 'other';
 }
 
-/** The values with which a `new Promise` is resolved; any other result by itself. */
-function listResolved(result: Node): Node[] {
-  const made = unwrap(result);
+/** The values with which a `new Promise` is resolved, and the results of a pool's callback; any other result by itself. */
+function listResolved(result: Node, { call }: RedisCommand): readonly Node[] {
+  const [made, callback] = [unwrap(result), functionOf(call)];
+  if (made.type === 'CallExpression' && callback?.parent === made) return resultsOf(callback);
   const [executor] = made.type === 'NewExpression' ? made.arguments : [];
   const settle = executor && isFunction(executor) && executor.params[0] && bindingOf(executor.params[0]);
   return settle ? readsOf(settle).flatMap((read) => invocationOf(read)?.arguments ?? read) : [result];

@@ -4,7 +4,7 @@ import { contains } from 'lockproof-engine/syntax';
 import { listActs, type FileLock, type LockCall, type TracedCommand } from '../../../locks/index.js';
 import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
-import { isInvocation } from '../../../semantic/syntax/functions.js';
+import { isInvocation, senderOf } from '../../../semantic/syntax/functions.js';
 import { fallbackOf } from '../../../semantic/redis/optional-token.js';
 import { commandsIn, findFile, openProgram, SearchTooLarge, spanOf } from '../../../semantic/sources.js';
 import { isOneKey, type CallStack } from '../../../semantic/strings/evaluate.js';
@@ -107,7 +107,7 @@ export function findTracedUses(
     const key = keys[keys.length === effects.length ? effects.indexOf(effect) : 0];
     if (!facts || !key || !effect.keyState) return [];
     const stack = callStack.slice(1).filter(isInvocation);
-    const fn = isWrapper(functionOf(site), key) ? site : (functionOf(site) ?? site);
+    const fn = isWrapper(senderOf(key), key) ? site : (functionOf(site) ?? site);
     return facts.commands.flatMap(({ call, keys: named }) => {
       const same = contains(fn, call) && named.find((other) => isOneKey(other, key));
       const node = same && call.arguments.find((one) => contains(one, same));

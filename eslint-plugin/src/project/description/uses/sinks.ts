@@ -3,15 +3,16 @@ import type { Effect } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import type { FileLock, LockCall } from '../../../locks/index.js';
 import type { UseFact } from '../../records/index.js';
-import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { calledOn, calleeName, wrapped } from '../../../semantic/syntax/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import { implementationsOf } from '../../../semantic/resolution/targets.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
+import { activationOf, invocationOf, resultsOf, senderOf } from '../../../semantic/syntax/functions.js';
 import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings/evaluate.js';
+import { servesData } from '../../../semantic/strings/passed-keys.js';
 import { mayHaveType } from '../../../semantic/types/infer.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { traceValue, type Flow } from '../../../semantic/flow/trace.js';
@@ -23,6 +24,7 @@ import {
   liftKey,
   liftOperand,
   serialisedOperandOf,
+  unpackKey,
   valueParameterOf,
   wrapperAround,
 } from './generic-wrappers.js';
@@ -103,8 +105,9 @@ export function readSink(
   // A rest parameter leaves no place for a token, so such a helper gets a sibling as a wrapper does.
   while (isWrapper(wrapperAround(call, command), key) || (sent === 'delete' && keyParameterOf(key)?.isRest)) {
     const outer = stack[wrappers.length];
-    // A `get(id)` that spells the lock's key itself is no wrapper, whatever its name.
-    if (!outer && isDistinctive && wrappers.length === 0 && !acquiresInWrapper(lock)) break;
+    // A `get(id)` that spells the lock's key itself is no wrapper, whatever its name, unless its callers show that it is.
+    if (!outer && isDistinctive && wrappers.length === 0 && !acquiresInWrapper(lock) && !servesData(key))
+      break;
     if (
       outer?.type !== 'CallExpression' ||
       !implementationsOf(outer.callee).some((fn) => fn === wrapperAround(call, command))
@@ -117,7 +120,7 @@ export function readSink(
     wrappers.push((call = outer));
     const varying: Node | null = passed ?? findVaryingArgument(key, outer);
     if (!varying) return 'notFollowed';
-    key = varying;
+    key = unpackKey(varying);
   }
   const lockCall = acts.find((one) => one.call === call);
   // A wrapper may build its options, so that only a run shows which of its calls is the acquire.
@@ -170,7 +173,7 @@ function ignoresValue({ node: { parent } }: Flow): boolean {
 
 /** A function that also releases the lock is its request, even if it has a name such as `purge`. */
 function acquiresInWrapper({ acquire, releases }: FileLock): boolean {
-  const fn = acquire && functionOf(acquire.call);
+  const fn = acquire?.keyNode && senderOf(acquire.keyNode);
   return (
     !!fn &&
     !!acquire.keyNode &&

@@ -19,6 +19,7 @@ import { isPure } from '../../../../semantic/effects/purity.js';
 import { PROJECT } from '../../../../semantic/reach.js';
 import { commandAt, commandsIn, nodesOfType, textOf } from '../../../../semantic/sources.js';
 import { argumentOfSerialiser } from '../../../../semantic/flow/string-argument.js';
+import { resolve } from '../../../../semantic/resolution/values.js';
 import { targetsOf } from '../../../../semantic/resolution/targets.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
@@ -67,11 +68,19 @@ function isLocal(call: CallExpression): boolean {
   const receiver = calledOn(call);
   return (
     (!!receiver && isCollection(receiver, PROJECT)) ||
+    isListener(call) ||
     isLogCall(call) ||
     isPure(call) ||
     !!argumentOfSerialiser(call) ||
     LOCAL_GLOBALS.test(textOf(call.callee))
   );
+}
+
+/** True for the call of a function that a collection keeps, as a stand-in tells its subscribers of a change. */
+function isListener({ callee }: CallExpression): boolean {
+  const lookup = resolve(callee);
+  const collection = lookup.type === 'CallExpression' && calledOn(lookup);
+  return !!collection && isCollection(collection, PROJECT);
 }
 
 const LOCAL_GLOBALS = /^(?:(?:set|clear)Timeout|Date\.now|Promise\.resolve)$/;

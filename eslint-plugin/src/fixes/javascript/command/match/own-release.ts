@@ -2,7 +2,7 @@
 import { outlineScript } from 'lockproof-engine/lua';
 import { functionName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { keyParameterOf } from '../../../../project/description/uses/generic-wrappers.js';
+import { keyParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { describeCommand, scriptTextOf } from '../../../../project/description/uses/roles.js';
 import { functionOf, isOptionalChain } from '../../../../semantic/syntax/ast.js';
@@ -37,7 +37,7 @@ export interface OwnRelease {
 /** Null unless the wrapper's caller can reach such a function in the same way, and loses nothing by calling it. */
 export function matchOwnRelease(use: JavaScriptUse): OwnRelease | null {
   const { call, command, role, wrappers } = use;
-  const [wrapper, [key]] = [functionOf(command.call), command.keys];
+  const [wrapper, [key]] = [wrapperAround(command.call, command), command.keys];
   const isPlain = wrappers.length === 1 && call.arguments.length === 1 && !isOptionalChain(call);
   if (!wrapper || !key || role !== 'release' || !isPlain) return null;
   for (const { fn, script } of listCompareAndDeletes(command)) {
@@ -48,6 +48,7 @@ export function matchOwnRelease(use: JavaScriptUse): OwnRelease | null {
       isErrorHandled(script.call) === isErrorHandled(command.call) &&
       listOtherCallees(wrapper, command).every((callee) => listOtherCallees(fn, script).includes(callee));
     const declaration = isAlike ? findWrapperDeclaration(wrapper, call) : null;
+    if (declaration?.lateImport) return null;
     if (!name || !isAlike || name.endsWith(OWNER_SUFFIX) || !isReachable(fn, wrapper, call, declaration))
       continue;
     // An override of the wrapper would be skipped, unless its class overrides this function too.
@@ -72,7 +73,7 @@ export function listCompareAndDeletes(
   const { commands } = fileOf(call).facts();
   const clientOf = (node: Node | null): string | null => node && textOf(resolve(node));
   return commands.flatMap((script) => {
-    const fn = functionOf(script.call);
+    const fn = takesClient ? functionOf(script.call) : wrapperAround(script.call, script);
     if (script.op !== 'script' || fn?.params.length !== (takesClient ? 3 : 2)) return [];
     const isPassed = !!script.receiver && asParameter(script.receiver)?.index === 0;
     if (takesClient ? !isPassed : clientOf(script.receiver) !== clientOf(receiver)) return [];

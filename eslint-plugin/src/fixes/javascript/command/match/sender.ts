@@ -89,7 +89,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
     !servesNonHolders &&
     !hasQueuedTwin(use, all) &&
     mayImportRuntime(fileOf(call)) &&
-    (isPerKey || suitsRuntime(key)) &&
+    (within?.oneKey ? within.oneKey.type === 'string' : suitsRuntime(key)) &&
     !mayCrash() &&
     (!!ttl || !hasRacingHandler(call));
   // The runtime stores no new value, but only it can tell how an unidentified client spells `eval`.

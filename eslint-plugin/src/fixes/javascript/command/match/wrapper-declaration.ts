@@ -1,7 +1,7 @@
 /** Finds where a copy of a wrapper can be declared, so that a caller reaches it as it reaches the original. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, functionOf, stringValue } from '../../../../semantic/syntax/ast.js';
+import { calledOn, calleeName, functionOf, stringValue, unwrap } from '../../../../semantic/syntax/ast.js';
 import {
   declaredTypeOf,
   ownerOf,
@@ -25,6 +25,8 @@ export interface WrapperDeclaration {
   readonly listings: readonly Node[];
   /** The module from which the caller imports the function by name. */
   readonly source: string | null;
+  /** The item of `const { del } = await import(…)`, if the caller's function imports the original itself. */
+  readonly lateImport?: Node;
 }
 
 /** True if the original goes once its last call has moved to the copy, so that no comment should name it. */
@@ -92,9 +94,9 @@ export function findWrapperDeclaration(fn: FunctionNode, call: CallExpression): 
     return isExported && holders.length > 0 && isListed ? declaration : null;
   }
   if (variable && bindingOf(call.callee) === variable) return declaration;
-  const source = findImportSource(call.callee);
+  const { source, lateImport } = findImport(call.callee);
   const isDirect = source !== null && projectOf(call).resolve(fileOf(call).path, source) === fileOf(fn).path;
-  return isExported && isDirect ? { ...declaration, source } : null;
+  return isExported && isDirect ? { ...declaration, source, ...(lateImport && { lateImport }) } : null;
 }
 
 function findDeclaredName({ id, parent, type }: FunctionNode): TSESTree.Identifier | null {
@@ -107,10 +109,16 @@ function findDeclaredName({ id, parent, type }: FunctionNode): TSESTree.Identifi
   return isExport && target.property.type === 'Identifier' ? target.property : null;
 }
 
-function findImportSource(name: Node): string | null {
-  const declared: Node | undefined = bindingOf(name)?.defs[0]?.node;
+function findImport(name: Node): Pick<WrapperDeclaration, 'lateImport' | 'source'> {
+  const variable = bindingOf(name);
+  const declared: Node | undefined = variable?.defs[0]?.node;
   if (declared?.type === 'ImportSpecifier')
-    return stringValue('source' in declared.parent ? declared.parent.source : null);
-  const isDestructured = declared?.type === 'VariableDeclarator' && declared.id.type === 'ObjectPattern';
-  return isDestructured && !functionOf(declared) ? stringValue(requireSource(declared.init)) : null;
+    return { source: stringValue('source' in declared.parent ? declared.parent.source : null) };
+  const item = variable?.identifiers[0]?.parent;
+  if (declared?.type !== 'VariableDeclarator' || !declared.init || item?.parent !== declared.id)
+    return { source: null };
+  const loaded = unwrap(declared.init);
+  const isDynamic = loaded.type === 'ImportExpression';
+  const source = stringValue(isDynamic ? loaded.source : requireSource(declared.init));
+  return isDynamic || functionOf(declared) ? { source, lateImport: item } : { source };
 }

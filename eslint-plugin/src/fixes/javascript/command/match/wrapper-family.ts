@@ -30,12 +30,14 @@ import {
 } from '../../../../semantic/sources.js';
 import { targetsOf } from '../../../../semantic/resolution/targets.js';
 import { hasType } from '../../../../semantic/types/infer.js';
+import { getOrInsert } from '../../../../support/groups.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { caveatAt, caveatAtStub, decline, type Caveat } from '../../../plan/draft.js';
 import { forwardToMember } from '../../tests/new-members.js';
 import { isMember } from '../../tests/stubs.js';
 import { matchImplementation, type Implementation } from './implementations.js';
+import { findPassedList, matchOtherList, type ListParameter } from './one-key.js';
 import {
   declarationOfSignature,
   findWrapperDeclaration,
@@ -43,11 +45,20 @@ import {
   hasCopyWithResult,
   type WrapperDeclaration,
 } from './wrapper-declaration.js';
-import { gainsResult, matchWrapperCopy, returnsReply, takesToken, type WrapperCopy } from './wrapper.js';
+import {
+  gainsResult,
+  matchWrapperCopy,
+  returnsReply,
+  takesToken,
+  tokenPositionOf,
+  type WrapperCopy,
+} from './wrapper.js';
 
 export interface WrapperFamily {
-  /** The module from which a call imports its function by name, for the calls that do. */
-  readonly sources: ReadonlyMap<CallExpression, string>;
+  /** How a call imports its function by name, for the calls that do. */
+  readonly imports: ReadonlyMap<CallExpression, WrapperDeclaration>;
+  /** The position of the token among the arguments of each call. */
+  readonly positions: ReadonlyMap<CallExpression, number>;
   /** The copies that send the script, without those that an earlier fix has written. */
   readonly senders: readonly WrapperCopy[];
   readonly relatives: readonly Relative[];
@@ -59,9 +70,12 @@ export interface WrapperFamily {
 }
 
 /** A copy that sends no script itself. */
-export type Relative = { readonly declaration: WrapperDeclaration } & (
-  Exclude<Implementation, { kind: 'sends' }> | { readonly kind: 'declares'; readonly fn: Signature }
-);
+export type Relative = {
+  readonly declaration: WrapperDeclaration;
+  /** The position of the token among its parameters. */
+  readonly position: number;
+  readonly oneKey: ListParameter | null;
+} & (Exclude<Implementation, { kind: 'sends' }> | { readonly kind: 'declares'; readonly fn: Signature });
 
 /** Each function and signature that needs a copy, with a call that reaches it. */
 interface Members {
@@ -78,27 +92,41 @@ export function matchWrapperFamily(
 ): WrapperFamily {
   const { implementations, signatures, doubts } = collectMembers(use);
   const keepsResult = implementations.size + signatures.size > 1;
-  const [senders, relatives] = [[] as WrapperCopy[], [] as Relative[]];
-  const sources = new Map<CallExpression, string>();
-  for (const [implementation, call] of implementations) {
-    if (implementation.kind === 'sends')
-      senders.push({
-        ...matchWrapperCopy({ ...use, call, command: implementation.command }, site),
-        keepsResult,
-      });
-    else relatives.push(matchRelative(implementation, call, use));
-    const source = findWrapperDeclaration(implementation.fn, call)?.source;
-    if (source) sources.set(call, source);
+  const senders = [...implementations].flatMap(([one, call]) =>
+    one.kind === 'sends'
+      ? { ...matchWrapperCopy({ ...use, call, command: one.command }, site), keepsResult, call }
+      : [],
+  );
+  const list = senders.find(({ oneKey }) => oneKey)?.oneKey ?? null;
+  const positions = matchPositions({ implementations, signatures, doubts });
+  const placeToken = (
+    fn: FunctionNode | Signature,
+    call: CallExpression,
+  ): Pick<Relative, 'oneKey' | 'position'> => ({
+    position: positions.get(call) ?? call.arguments.length,
+    oneKey: list && senders.some((sender) => sender.call === call) ? matchOtherList(fn, list) : null,
+  });
+  const relatives: Relative[] = [];
+  const imports = new Map<CallExpression, WrapperDeclaration>();
+  for (const [one, call] of implementations) {
+    if (one.kind !== 'sends')
+      relatives.push(matchRelative({ ...one, ...placeToken(one.fn, call) }, call, use));
+    const declaration = findWrapperDeclaration(one.fn, call);
+    if (declaration?.source) imports.set(call, declaration);
   }
   for (const [fn, call] of signatures) {
-    const declaration = takesToken(fn, call) ? declarationOfSignature(fn) : null;
-    relatives.push({ kind: 'declares', fn, declaration: declaration ?? decline('wrapperOutOfReach', call) });
+    const declaration =
+      (takesToken(fn, call) && declarationOfSignature(fn)) || decline('wrapperOutOfReach', call);
+    relatives.push({ kind: 'declares', fn, declaration, ...placeToken(fn, call) });
   }
   // The copy for one key takes no list, which a forwarder may pass, and which the type of a property would demand.
   const needsList = relatives.find((one) =>
-    one.kind === 'forwards' ? !one.calls.every(passesOneString) : one.fn.type === 'TSFunctionType',
+    one.kind === 'forwards'
+      ? !one.calls.every(passesOneString)
+      : one.fn.type === 'TSFunctionType' && !one.oneKey,
   );
-  if (needsList && senders.some(({ oneKey }) => oneKey)) decline('severalKeys', needsList.fn);
+  if (needsList && list) decline('severalKeys', needsList.fn);
+  if (findPassedList(use) && senders.some(({ oneKey }) => !oneKey)) decline('severalKeys', use.call);
   if (senders.length === 0) decline('sentElsewhere', use.call);
   const members = [...senders, ...relatives].map(({ declaration }) => declaration.whole);
   const isNew = ({ declaration }: Relative | WrapperCopy): boolean => !hasCopy(declaration);
@@ -107,7 +135,8 @@ export function matchWrapperFamily(
     (returnsReply(copy) || gainsResult(copy)) && (isNew(copy) || hasCopyWithResult(copy.declaration));
   const showsOutcome = needsOutcome && !keepsResult && senders.every(hasResult);
   return {
-    sources,
+    imports,
+    positions,
     showsOutcome,
     senders: senders
       .filter(isNew)
@@ -116,6 +145,18 @@ export function matchWrapperFamily(
     withoutBase: members.filter((member) => overridesNothing(member, members)),
     doubts: [...(relatives.some(isNew) ? doubts : []), ...senders.flatMap((copy) => copy.doubts)],
   };
+}
+
+/** All functions and signatures of a call have to take the token in one place. A stand-in ignores it, so it follows the others. */
+function matchPositions({ implementations, signatures }: Members): Map<CallExpression, number> {
+  const positions = new Map<CallExpression, number>();
+  const readers = [...implementations].flatMap(([{ fn, kind }, call]) =>
+    kind === 'standsIn' ? [] : { fn, call },
+  );
+  for (const { fn, call } of [...readers, ...[...signatures].map(([fn, call]) => ({ fn, call }))])
+    if (getOrInsert(positions, call, () => tokenPositionOf(fn)) !== tokenPositionOf(fn))
+      decline('otherWrapper', fn);
+  return positions;
 }
 
 const passesOneString = ({ arguments: [key, another] }: CallExpression): boolean =>
@@ -218,19 +259,19 @@ function listTestImplementers(type: Node, call: CallExpression): Caveat[] {
 }
 
 function matchRelative(
-  implementation: Exclude<Implementation, { kind: 'sends' }>,
+  implementation: Exclude<Implementation, { kind: 'sends' }> & Pick<Relative, 'oneKey' | 'position'>,
   call: CallExpression,
   use: JavaScriptUse,
 ): Relative {
-  const { fn, kind } = implementation;
+  const { fn, kind, position, oneKey } = implementation;
   const declaration = findWrapperDeclaration(fn, call);
-  // A stand-in's copy ignores the token, so it may neither have a parameter in that place nor replace a check.
+  // A stand-in's copy ignores the token, so it cannot replace a check.
   const fits =
     kind === 'forwards'
       ? takesToken(fn, call) && parametersOf(fn).at(-1)?.type !== 'RestElement'
       : !use.guard &&
-        parametersOf(fn).length <= call.arguments.length &&
-        fn.params.every(({ type }) => type !== 'RestElement');
+        (parametersOf(fn).length <= position || tokenPositionOf(fn) >= position) &&
+        fn.params.every((one) => one.type !== 'RestElement' || one === oneKey?.parameter);
   return declaration && fits ? { ...implementation, declaration } : decline('otherWrapper', fn);
 }
 

@@ -31,7 +31,8 @@ type UseRole = JavaScriptUse['role'];
 
 /** @param key an expression, or the name of a variable that the fix declares */
 export function writeLossWarning(at: Node, key: Node | string | null, role: UseRole = 'release'): string {
-  const name = typeof key === 'string' ? `\${${key}}` : key && writeKeyInMessage(key);
+  const name =
+    typeof key === 'string' ? (/^`(.*)`$/s.exec(key)?.[1] ?? `\${${key}}`) : key && writeKeyInMessage(key);
   const loss = `expired before ${role === 'release' ? 'release' : 'renewal'}`;
   if (!name) return writeWarning(at, stringLiteral(at, `Lock ${loss}`));
   return writeWarning(at, `\`${name.startsWith('lock') ? '' : 'Lock '}${name} ${loss}\``);

@@ -6,6 +6,9 @@
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Signature } from '../../../../semantic/types/contracts.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
+import { parametersOf } from '../../../../semantic/syntax/functions.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
+import { readsOfName, variableNamed } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { insertParameter } from '../../signature/write.js';
@@ -15,6 +18,7 @@ import {
   editRange,
   insertAfter,
   insertArgument,
+  insertAt,
   insertIntoList,
   lines,
   operandText,
@@ -23,10 +27,11 @@ import {
   writeCall,
 } from '../../text/edits.js';
 import type { Declaration, Names } from '../../text/names.js';
+import { findPassedList, type ListParameter } from '../match/one-key.js';
 import type { OwnRelease } from '../match/own-release.js';
 import { mayBeRemoved, type WrapperDeclaration } from '../match/wrapper-declaration.js';
 import type { Relative, WrapperFamily } from '../match/wrapper-family.js';
-import type { WrapperCopy } from '../match/wrapper.js';
+import { tokenPositionOf, type WrapperCopy } from '../match/wrapper.js';
 import { stringRef } from '../token-ref.js';
 import type { AtomicCall, Target } from './atomic-call.js';
 
@@ -49,12 +54,25 @@ export function callOwnerCheckedCopy(
   };
   const members = [...family.senders, ...family.relatives];
   const edits = members.flatMap((member) => names.share(member.fn, () => declare(member)).edits);
-  return { ...callWithToken(nameCopy(use.call, family, names), target), edits };
+  return {
+    ...callWithToken(nameCopy(use.call, family, names), target, family),
+    edits: [...edits, ...importLate(family, names)],
+  };
 }
 
-function nameCopy(call: CallExpression, { sources }: WrapperFamily, names: Names): string {
-  const [name, source] = [textOf(call.callee) + OWNER_SUFFIX, sources.get(call)];
-  return source ? names.import(call, name, source) : name;
+function nameCopy(call: CallExpression, { imports }: WrapperFamily, names: Names): string {
+  const [name, { source, lateImport } = {}] = [textOf(call.callee) + OWNER_SUFFIX, imports.get(call)];
+  return source && !lateImport ? names.import(call, name, source) : name;
+}
+
+/** A function that loads the wrapper's module when it runs takes the copy from there, in place of an original that nothing else needs. */
+function importLate({ imports }: WrapperFamily, names: Names): DraftEdit[] {
+  return [...imports].flatMap(([call, { lateImport: item }]) => {
+    const name = textOf(call.callee) + OWNER_SUFFIX;
+    if (!item || variableNamed(call, name)) return [];
+    const edit = readsOfName(call.callee).length > 1 ? insertIntoList([item], 1, name) : replace(item, name);
+    return names.share(item, () => ({ name, edits: [edit] })).edits;
+  });
 }
 
 export function callOwnRelease({ name, source, returnsOutcome }: OwnRelease, target: Target): AtomicCall {
@@ -75,28 +93,53 @@ function describeCopy(member: Relative | WrapperCopy): string {
 function writeSender(copy: WrapperCopy, names: Names, writeInner: InnerWriter): DraftEdit[] {
   const { fn, inner, oneKey } = copy;
   const token = names.declare(fn, 'token');
-  const element =
-    fn.params.at(-1)?.type === 'RestElement' ? names.declare(fn, 'key') : oneKey?.parameter.name;
-  const rewritten = writeInner(copy, { names, use: inner, token: stringRef(token), element });
-  const listType = oneKey?.parameter.typeAnnotation?.typeAnnotation;
+  const key = oneKey && nameOneKey(fn, oneKey, names);
+  const element = key ? mapKey(key, oneKey.mapper) : undefined;
   return [
-    ...appendToken(fn, token, element),
-    ...(listType ? [replace(listType, 'string')] : []),
-    ...(oneKey?.skipped ?? []).map((statement) => removeWithComments(statement)),
-    ...(oneKey?.logged ?? []).map((read) => replace(read, `[${element ?? ''}]`)),
-    ...rewritten,
+    ...(key ? takeOneKey(fn, oneKey, key) : []),
+    ...insertToken(fn, token, tokenPositionOf(fn)),
+    ...writeInner(copy, { names, use: inner, token: stringRef(token), element }),
   ];
 }
 
 function writeRelative(relative: Relative, family: WrapperFamily, names: Names): DraftEdit[] {
-  if (relative.kind === 'standsIn') return [];
-  if (relative.kind === 'declares') return appendToken(relative.fn, 'token', 'key');
-  const token = names.declare(relative.fn, 'token');
+  const { fn, oneKey, position } = relative;
+  const key = oneKey
+    ? takeOneKey(fn, oneKey, relative.kind === 'declares' ? 'key' : nameOneKey(fn, oneKey, names))
+    : [];
+  if (relative.kind === 'declares') return [...key, ...insertToken(fn, 'token', position)];
+  if (relative.kind === 'standsIn')
+    return [...key, ...(position < parametersOf(fn).length ? insertToken(fn, '_token', position) : [])];
+  const token = names.declare(fn, 'token');
   const calls = relative.calls.flatMap((call) => [
     replace(call.callee, nameCopy(call, family, names)),
-    insertArgument(call, call.arguments.length, token),
+    insertArgument(call, family.positions.get(call) ?? call.arguments.length, padToken(call, family, token)),
   ]);
-  return [...appendToken(relative.fn, token), ...calls];
+  return [...key, ...insertToken(fn, token, position), ...calls];
+}
+
+const nameOneKey = (fn: Node, { name, takesOne }: ListParameter, names: Names): string =>
+  takesOne ? name : names.declare(fn, 'key', 'lockKey');
+
+function takeOneKey(fn: FunctionNode | Signature, list: ListParameter, key: string): DraftEdit[] {
+  const [first] = 'body' in fn && list.isRead ? (statementsIn(fn.body ?? undefined) ?? []) : [];
+  const start = first?.parent?.range[0];
+  const isTyped = 'typeAnnotation' in list.parameter && !!list.parameter.typeAnnotation;
+  return [
+    replace(list.parameter, isTyped ? `${key}: ${list.type}` : key),
+    ...(first && start !== undefined
+      ? [insertAt(first, start + 1, lines('', `const ${list.name} = [${key}];`))]
+      : []),
+    ...list.skipped.map((statement) => removeWithComments(statement)),
+    ...list.logged.map((read) => replace(read, `[${key}]`)),
+  ];
+}
+
+/** What `keys.map(mapper)` makes of one key. */
+function mapKey(key: string, mapper: Node | null): string {
+  if (mapper?.type !== 'ArrowFunctionExpression') return mapper ? `${textOf(mapper)}(${key})` : key;
+  const reads = readsOfName(mapper.params[0]).map((read) => replace(read, key));
+  return editRange(mapper, mapper.body.range, reads);
 }
 
 /** Declares a copy of a function or signature after it, under another name and with some edits. */
@@ -137,17 +180,24 @@ function removeOverride(member: Node): DraftEdit[] {
   return keyword && next ? [replaceRange(member, [keyword.range[0], next.range[0]], '')] : [];
 }
 
-/** @param key the name that replaces a rest parameter */
-function appendToken(fn: FunctionNode | Signature, token: string, key = ''): DraftEdit[] {
-  const type = isTypeScript(fn) ? ': string' : '';
-  const last = fn.params.at(-1);
-  return last?.type === 'RestElement'
-    ? [replace(last, `${key}${type}, ${token}${type}`)]
-    : insertParameter(fn, token + type);
+const insertToken = (fn: FunctionNode | Signature, token: string, position: number): DraftEdit[] =>
+  insertParameter(
+    fn,
+    isTypeScript(fn) ? `${token}: string` : token,
+    position + fn.params.length - parametersOf(fn).length,
+  );
+
+/** The token, after an `undefined` for each argument that the call leaves out before it. */
+function padToken(call: CallExpression, { positions }: WrapperFamily, token: string): string {
+  const skipped = Math.max(0, (positions.get(call) ?? 0) - call.arguments.length);
+  return 'undefined, '.repeat(skipped) + token;
 }
 
-/** The call of a function of the project that takes the token after its own arguments, and records a lost lease. */
-function callWithToken(callee: string, { use, token }: Target): AtomicCall {
-  const last = token.isString || !isTypeScript(use.call) ? token.text : `String(${token.text})`;
-  return { code: writeCall(callee, [...use.call.arguments.map(textOf), last]), recordsLoss: true, edits: [] };
+/** The call of a function of the project that takes a token, and records a lost lease. Without a family, the token comes last. */
+function callWithToken(callee: string, { use, token }: Target, family?: WrapperFamily): AtomicCall {
+  const { call, key } = use;
+  const text = token.isString || !isTypeScript(call) ? token.text : `String(${token.text})`;
+  const args = call.arguments.map((argument) => textOf(argument === findPassedList(use) ? key : argument));
+  args.splice(family?.positions.get(call) ?? args.length, 0, family ? padToken(call, family, text) : text);
+  return { code: writeCall(callee, args), recordsLoss: true, edits: [] };
 }

@@ -1,0 +1,94 @@
+/** The safe fix goes through a general store for the lock alone. The fixed lock survives its race on Redis, and a cache sends what it did. */
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { transformSync } from 'esbuild';
+import type { Redis } from 'ioredis';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { ownRedis } from '../../support/redis.js';
+import { fixProject, type Files } from './fix-project.js';
+import { printResult } from './golden/print-result.js';
+import { listNewTypeErrors, type Versions } from './golden/type-errors.js';
+import { keyInRedis, listStores, nameOf, writeProject, type Store } from './stores.js';
+
+const MODULES = join(import.meta.dirname, '../../../node_modules');
+const { server, redis } = await ownRedis();
+
+interface Program {
+  redis: Redis;
+  harvest: (field: string, work: () => Promise<unknown>) => Promise<boolean>;
+  forgetWeather: (field: string) => Promise<unknown>;
+}
+
+function load(files: Files): Program {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-store-')));
+  mkdirSync(join(root, 'node_modules'));
+  for (const name of ['ioredis', 'lockproof'])
+    symlinkSync(realpathSync(join(MODULES, name)), join(root, 'node_modules', name), 'junction');
+  const define = { 'process.env.STORE_URL': JSON.stringify(server.url) };
+  const names = ['store', 'harvest', 'weather'];
+  for (const name of names) {
+    const { code } = transformSync(files[`${name}.ts`], { loader: 'ts', format: 'cjs', define });
+    writeFileSync(join(root, `${name}.js`), code);
+  }
+  const require = createRequire(join(root, 'main.js'));
+  const program = Object.assign({}, ...names.map((name) => require(`./${name}.js`) as object)) as Program;
+  onTestFinished(() => {
+    program.redis.disconnect();
+    rmSync(root, { recursive: true, force: true });
+  });
+  return program;
+}
+
+/** A outlives its key, and B acquires it. Tells whether B still has the key once A has ended, and whether B's own release works. */
+async function race({ harvest }: Program, key: string) {
+  let endB = () => {};
+  let b = Promise.resolve(false);
+  await harvest('north', async () => {
+    await redis.del(key);
+    await new Promise<void>((hasLock) => {
+      b = harvest('north', () => (hasLock(), new Promise<void>((resolve) => (endB = resolve))));
+    });
+  });
+  const isKept = (await redis.exists(key)) === 1;
+  endB();
+  return { isKept, hasWorked: await b, isReleased: (await redis.exists(key)) === 0 };
+}
+
+async function forget(program: Program, store: Store) {
+  await redis.set(keyInRedis(store, 'weather:north'), 'rain');
+  await program.redis.ping();
+  const send = vi.spyOn(program.redis, 'sendCommand');
+  const result = await program.forgetWeather('north');
+  return { result, sent: send.mock.calls.map(([{ name, args }]) => [name, ...args]) };
+}
+
+const changed = new Map<string, Versions>();
+
+afterAll(() => {
+  expect(listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
+});
+
+test.each(listStores().map((store) => [nameOf(store), store] as const))('%s', async (name, store) => {
+  const files = writeProject(store);
+  const fixed = await fixProject(files);
+  const result = printResult(files, fixed);
+  expect(fixed.left, result).toEqual([]);
+  expect(new Set(fixed.locks.map(({ verdict }) => verdict)), result).toEqual(new Set(['pass']));
+  expect(fixed.files['weather.ts']).toBe(files['weather.ts']);
+  expect(fixed.files['store.ts']).not.toContain('lockproof: optional');
+  changed.set(name.replaceAll(/\W+/g, '-'), { before: files, after: fixed.files });
+
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => {
+    warn.mockRestore();
+  });
+  const [before, after] = [load(files), load(fixed.files)];
+  const key = keyInRedis(store, 'harvest:north:lock');
+  expect(await race(before, key)).toEqual({ isKept: false, hasWorked: true, isReleased: true });
+  expect(await race(after, key)).toEqual({ isKept: true, hasWorked: true, isReleased: true });
+  const { sent, ...old } = await forget(before, store);
+  expect(sent).toEqual([['del', keyInRedis(store, 'weather:north')]]);
+  expect(await forget(after, store)).toEqual({ ...old, sent });
+});
