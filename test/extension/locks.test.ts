@@ -119,6 +119,7 @@ it('does not pass a lock whose findings are disabled', async () => {
 it('settles an undecided lock with a comment, and replaces that comment later', async () => {
   const { locks, apply, read, changeOnDisk } = await scan({ 'start.js': START });
   expect(locks).toMatchObject([{ confidence: 'undecided' }]);
+  expect(locks[0]?.advice).toContain('lockproof: not-a-lock');
   const mark = async (annotation: 'lock' | 'not-a-lock') => {
     apply(await connection.sendRequest(AnnotateRequest, { lockId: locks[0]?.id ?? '', annotation }));
     expect(read('start.js')).toBe(START.replace('export', `// lockproof: ${annotation}\nexport`));

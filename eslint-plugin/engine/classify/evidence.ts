@@ -44,8 +44,8 @@ export const EVIDENCE_TEXTS = {
     zh: '同一个请求先写入该键，执行业务，成功后再删除。',
   },
   ownerCompared: {
-    en: 'The stored owner is compared before a release or renewal.',
-    zh: '释放或续期之前会比较持有者。',
+    en: 'A release or renewal uses the owner that the key stores.',
+    zh: '释放或续期时用到了该键所存的持有者。',
   },
   renewedDuringWork: {
     en: 'A timer renews the key while the work runs.',

@@ -13,6 +13,7 @@ interface BasisSpec<Kind extends BasisKind = BasisKind> {
 
 const run = (en: string, zh: string): BasisSpec<'run'> => ({ kind: 'run', en, zh });
 
+/** One sentence for users. `{{call}}` stands for the call at the gap's site. */
 const gap = (en: string, zh: string): BasisSpec<'gap'> => ({ kind: 'gap', en, zh });
 
 const assumption = (en: string, zh: string): BasisSpec<'assumption'> => ({
@@ -80,66 +81,66 @@ export const BASES = {
       '加锁失败的请求本来就可以不持锁执行',
     ),
     refusalNotFollowed: gap(
-      'This call was not read. It learns whether the acquire was refused, and may be what stops the request',
-      '分析未能读取这次调用。它能得知加锁是否失败，因此可能正是它拦下了请求',
+      'Cannot tell whether {{call}} stops a request that did not get the lock',
+      '无法判断{{call}}是否会拦下没有拿到锁的请求',
     ),
     lossNotFollowed: gap(
-      'This call was not read. It learns whether the lock was lost, and may be what stops the work',
-      '分析未能读取这次调用。它能得知锁是否已丢失，因此可能正是它停止了业务',
+      'Cannot tell whether {{call}} stops the work when the lock is lost',
+      '无法判断{{call}}是否会在锁丢失后停止业务',
     ),
     orderNotFollowed: gap(
-      'This call was not read. It decides when the release is sent, which may be before the work has ended',
-      '分析未能读取这次调用。释放的时机由它决定，可能早于业务结束',
+      'Cannot tell whether {{call}} waits for the work to end before the lock is released',
+      '无法判断{{call}}是否会等业务结束后才释放锁',
     ),
     clearedBeforeAcquire: gap(
       'The request deletes the key before it acquires it, so it is never refused',
       '请求在加锁之前先删除了该键，因此加锁永远不会失败',
     ),
     mixinNotFollowed: gap(
-      "The work calls a method of the mixin's unknown base class, which may acquire the lock again",
-      '业务逻辑调用了 mixin 的未知基类的方法，该方法可能再次加锁',
+      "Cannot tell whether the mixin's base class acquires the lock again in {{call}}",
+      '无法判断 mixin 的基类是否会在{{call}}中再次加锁',
     ),
     failureIgnored: gap(
       'If Redis fails, the caller ignores the result of this acquire and works without the lock',
       'Redis 出错时，调用方会忽略这次加锁的结果，不持锁继续执行',
     ),
     refusalOnlyLogged: gap(
-      'A refused request logs that and works without the lock, which looks intended',
-      '加锁失败的请求只记录日志，不持锁继续执行，看起来是有意为之',
+      'A request that did not get the lock logs that and works anyway, which may be intended',
+      '没有拿到锁的请求只记录日志就继续执行，这可能是有意为之',
     ),
     refusalNotTested: gap(
-      'The result of this acquire is not tested, so a refused request goes on until a TypeError or a later check of the owner stops it',
-      '这次加锁的结果没有被检查，加锁失败的请求会继续执行，直到 TypeError 或之后的持有者检查将它拦下',
+      'Nothing tests the result of this acquire, so a request that did not get the lock goes on',
+      '这次加锁的结果没有被检查，没有拿到锁的请求会继续执行',
     ),
     workOutsideLock: gap(
-      'In a run, the request did this work while it did not hold the key',
-      '在某次运行中，请求执行这项业务时并未持有该键',
+      'A request can do this work while it does not hold the lock',
+      '请求可能在没有持有锁时执行这项业务',
     ),
     workNotAwaited: gap(
-      'Nothing waits for this work before the release, so it may still run when the next request gets the lock',
-      '释放锁之前没有等待这项业务结束，下一个请求拿到锁时它可能仍在执行',
+      'Nothing waits for this work, so it may still run when the next request gets the lock',
+      '没有代码等待这项业务结束，下一个请求拿到锁时它可能仍在执行',
     ),
     refusedRequestWorks: gap(
-      'In a run in which another request held the key, the refused request did this work',
-      '在另一个请求持有该键的那次运行中，加锁失败的请求执行了这项业务',
+      'A request that did not get the lock can still do this work',
+      '没有拿到锁的请求仍可能执行这项业务',
     ),
     lateOwnerWorks: gap(
-      'In a run in which the hold had expired and another request had taken it, the former owner still did its work',
-      '在占位已过期并被其他请求获取的那次运行中，原持有者仍然执行了业务',
+      'The former owner can still do this work after its key has expired and another request has taken it',
+      '该键过期并被其他请求获取之后，原持有者仍可能执行这项业务',
     ),
     deposedWorks: gap(
-      'In a run in which another process had taken the key, the former leader went on working',
-      '在该键已被其他进程获取的那次运行中，原主节点仍在继续执行任务',
+      'The former leader can go on working after another process has taken the key',
+      '该键被其他进程获取之后，原主节点仍可能继续执行任务',
     ),
   }),
   ...bearingOn(['excludes', 'ends'], {
     optionsNotRead: gap(
-      'The options of this command are not known here, so its NX and TTL were not checked',
-      '无法确定这条命令的选项，因此未检查 NX 和 TTL',
+      'Cannot tell whether the options of this command contain NX and a TTL',
+      '无法判断这条命令的选项中是否有 NX 和 TTL',
     ),
     optionsUnsure: gap(
-      'This client, or some version of it, does not read these options, so the SET may lack its NX or its TTL',
-      '这个客户端（或它的某些版本）不识别这些选项，因此 SET 可能没有 NX 或 TTL',
+      'Some versions of this client ignore options in this form, so the SET may lack its NX or its TTL',
+      '这个客户端的某些版本会忽略这种写法的选项，因此 SET 可能没有 NX 或 TTL',
     ),
   }),
   ...bearingOn(['excludes', 'ends', 'releases', 'sparesSuccessor'], {
@@ -150,16 +151,16 @@ export const BASES = {
   }),
   ...bearingOn(['excludes', 'exits'], {
     restNotFollowed: gap(
-      'A run reached its step limit here, so what the request does next is not known',
-      '某次运行在这里达到了步数上限，因此无法确定请求之后的行为',
+      'Cannot tell what the request does from here on, because the analysis reached its step limit',
+      '分析达到了步数上限，无法判断请求从这里开始的行为',
     ),
     lifetimeNotFollowed: gap(
-      'No run has got from here to the end of the lock, so it is not known whether its request releases it or keeps it',
-      '没有哪次运行从这里走到锁的结束，因此无法确定请求是释放锁还是继续持有',
+      'Cannot tell whether the request releases this lock or keeps it for a later request',
+      '无法判断请求是释放这把锁，还是把它留给之后的请求',
     ),
     holderNotFollowed: gap(
-      'The project has a caller of this helper that no run has followed through the acquire',
-      '项目中有代码调用这个加锁函数，但没有哪次运行跟踪到它加锁',
+      'Cannot tell whether a caller of this helper tests its result and releases the lock',
+      '无法判断这个加锁函数的某个调用方是否会检查结果并释放锁',
     ),
   }),
   ...bearingOn(['ends'], {
@@ -173,12 +174,12 @@ export const BASES = {
       '其他代码会清理所存时间过旧的条目',
     ),
     heldWithoutTtl: gap(
-      'After this command, the key was held and had no TTL',
-      '这条命令执行之后，该键仍被持有，却没有 TTL',
+      'This command leaves the lock without a TTL, so it stays if its holder dies',
+      '这条命令执行之后锁没有 TTL，持有者崩溃后它会一直存在',
     ),
     ttlNotAccepted: gap(
-      'In every run, this command had a TTL that is no positive integer, which Redis refuses',
-      '在每次运行中，这条命令的 TTL 都不是正整数，Redis 会拒绝执行',
+      'The TTL of this command does not seem to be a positive integer, so Redis would refuse it',
+      '这条命令的 TTL 看起来不是正整数，Redis 会拒绝执行',
     ),
   }),
   ...bearingOn(['releases'], {
@@ -191,36 +192,36 @@ export const BASES = {
       '未能读取的代码会调用那个释放锁的函数',
     ),
     releaseFailed: gap(
-      'This release got the token, but did not remove the key in a run without faults',
-      '这次释放拿到了令牌，但在没有故障的运行中并未删除该键',
+      'This release gets the token, but does not seem to delete the key',
+      '这次释放拿到了令牌，但看起来并没有删除该键',
     ),
     releaseNotSent: gap(
-      "This script could release the leader's key, but no run has sent it",
-      '这段脚本可以释放主节点的键，但没有哪次运行发送过它',
+      'Cannot tell whether the leader ever sends this script, which would release its key',
+      '无法判断主节点是否会发送这段释放该键的脚本',
     ),
     mixedDialects: gap(
       'This command and the acquire pass their arguments as two different clients do, so one of them may fail',
       '这条命令和加锁命令的传参方式分属两种客户端，其中一条可能会失败',
     ),
     listNotFollowed: gap(
-      'This release takes its keys from a list of held locks, and no run reached it with this key',
-      '这次释放从已持有的锁的列表中取键，而没有哪次运行带着这个键执行到它',
+      'Cannot tell whether this lock is in the list from which this release takes its keys',
+      '这次释放从列表中取键，无法判断这把锁是否在该列表中',
     ),
     releaseNotFollowed: gap(
-      'The value that this release compares could not be traced to the token of its acquire',
-      '无法确认这次释放比较的值就是加锁时的令牌',
+      'Cannot tell whether this release gets the token that the acquire has stored',
+      '无法判断这次释放拿到的是否就是加锁时写入的令牌',
     ),
     operandNotFollowed: gap(
-      'This call was not read. Its result decides whether the release gets the key and the value of the acquire',
-      '分析未能读取这次调用。释放时用的键和值是否与加锁时一致，取决于它的返回值',
+      'Cannot tell whether {{call}} gives the release the same key and token that the acquire has used',
+      '无法判断{{call}}交给释放操作的键和令牌是否与加锁时一致',
     ),
     acquireMissesKey: gap(
-      'This command should store the token, but in a run it did not set the key that the release names',
-      '这条命令本应写入令牌，但在运行中它没有写入释放操作所用的键',
+      'This command does not seem to set the key that the release deletes',
+      '这条命令写入的键看起来不是释放操作要删除的键',
     ),
     releaseDisturbed: gap(
-      'When a second request ran during the work, it changed state that this release reads, and the key stayed held',
-      '业务执行期间运行的第二个请求改动了这次释放所依赖的状态，该键因此没有被释放',
+      'A second request can change state that this release reads, and then the lock is not released',
+      '第二个请求可能改动这次释放所读取的状态，锁因此不会被释放',
     ),
   }),
   ...bearingOn(['releases', 'exits'], {
@@ -241,8 +242,8 @@ export const BASES = {
       '这把锁本来就要自然过期，所以没有释放操作',
     ),
     handleNotFollowed: gap(
-      'The project has code that may release this lock by its handle, but no run has reached that release',
-      '项目中有代码可能通过句柄释放这把锁，但没有哪次运行执行到那次释放',
+      'Cannot tell whether the code that gets the handle of this lock releases it',
+      '无法判断拿到这把锁的句柄的代码是否会释放它',
     ),
   }),
   ...bearingOn(['releases', 'sparesSuccessor'], {
@@ -269,24 +270,24 @@ export const BASES = {
       '失败后这把锁留待自然过期，以推迟重试',
     ),
     handoverNotFollowed: gap(
-      'This call was not read. It gets the lock or the result of its acquire, so whether the lock is released depends on it',
-      '分析未能读取这次调用。它拿到了这把锁或加锁的结果，因此锁是否被释放取决于它',
+      'Cannot tell whether the lock is released, because that depends on what {{call}} does',
+      '无法判断锁是否会被释放，因为这取决于{{call}}的行为',
     ),
     exitNotFollowed: gap(
-      'No run could be steered to this exit while the lock is held',
-      '没有哪次运行能在持有锁时走到这个退出点',
+      'Cannot tell whether the lock is released when the request leaves here',
+      '无法判断请求从这里退出时锁是否会被释放',
     ),
     releaseSkipped: gap(
-      'If this condition goes the other way, the lock is not released',
-      '这个条件取另一个值时，锁不会被释放',
+      'The lock is released in only one branch of this condition',
+      '这个条件只有一个分支会释放锁',
     ),
     releasedAtExit: gap(
       'Only an exit hook releases this lock, so it stays held after the work',
       '只有进程退出钩子会释放这把锁，因此业务结束后它仍被持有',
     ),
     endsHeld: gap(
-      'The lock has a release, but in a run this request ended with the key held and had passed its token to nobody',
-      '这把锁有释放操作，但在某次运行中，请求结束时仍持有该键，也没有把令牌交给其他代码',
+      'A request can end here without releasing the lock or passing its token on',
+      '请求可能在这里结束，既不释放锁，也不把令牌交给其他代码',
     ),
   }),
   ...bearingOn(['sparesSuccessor'], {
@@ -343,32 +344,32 @@ export const BASES = {
       '调用方只是尽力释放锁，可以接受锁已丢失',
     ),
     callerNotFollowed: gap(
-      'Whether the token is unique depends on a caller that could not be followed',
-      '令牌是否唯一取决于调用方，而分析未能追踪该调用方',
+      'Cannot tell whether a caller passes a new token for each acquire',
+      '无法判断某个调用方是否每次加锁都传入新的令牌',
     ),
     guardNotFollowed: gap(
-      "This script changes another holder's lock under a condition that could not be evaluated",
-      '这段脚本会在某个无法求值的条件下修改其他持有者的锁',
+      'Cannot tell whether the condition in this script protects the lock of another holder',
+      '无法判断这段脚本中的条件能否保护其他持有者的锁',
     ),
     overlapNotFollowed: gap(
-      'Two overlapping calls would share the token, and the code that decides whether they overlap could not be followed',
-      '两次调用一旦重叠就会共用令牌，而决定它们是否重叠的代码无法追踪',
+      'Cannot tell whether two calls can overlap, in which case they would share one token',
+      '无法判断两次调用是否会重叠；一旦重叠，它们就会共用令牌',
     ),
     tokenIsData: gap(
-      'The value is an argument that the work also uses, so it may be an id that two requests share',
+      'The stored value is an argument that the work also uses, so it may be an id that two requests share',
       '写入的值是一个参数，业务逻辑也在使用它，因此它可能是两个请求共有的 id',
     ),
     tokenNotFollowed: gap(
-      'The source of the token could not be followed, so two requests may store the same value',
-      '无法追踪令牌的来源，两个请求可能写入同一个值',
+      'Cannot tell where the token comes from, so two requests may store the same one',
+      '无法判断令牌的来源，两个请求可能写入同一个值',
     ),
     tokensMayCollide: gap(
-      'The token is made from a random value, but when it was computed for several requests, some got the same',
-      '令牌由随机值计算而来，但为多个请求分别计算时，出现了相同的结果',
+      'The token keeps so little of its random value that two requests can get the same one',
+      '令牌保留的随机性太少，两个请求可能得到相同的令牌',
     ),
     successorChanged: gap(
-      "In a run in which the lock had expired, this command changed the next holder's key",
-      '在锁已过期的那次运行中，这条命令改动了下一个持有者的键',
+      'After the lock has expired, this command can change the key of the next holder',
+      '锁过期之后，这条命令可能改动下一个持有者的键',
     ),
   }),
   ...bearingOn([], {

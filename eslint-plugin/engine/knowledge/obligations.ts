@@ -23,18 +23,18 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
     title: { en: 'It excludes other requests', zh: '排斥其他请求' },
     failure: { en: 'a second request could work under the lock', zh: '第二个请求仍能在锁被占用时执行业务' },
     unseen: {
-      en: 'No run showed that a refused request stays out of the work',
-      zh: '没有哪次运行表明加锁失败的请求不会执行业务',
+      en: 'Cannot tell whether a request that did not get the lock stays out of the work',
+      zh: '无法判断没有拿到锁的请求是否会执行业务',
     },
     remedy: {
-      en: 'Test the result of the acquire, and leave before the work if it was refused',
+      en: 'Test the result of the acquire, and return before the work if it did not get the lock',
       zh: '请判断加锁的结果，失败时在执行业务之前退出',
     },
   },
   ends: {
     title: { en: 'It ends if its holder dies', zh: '持有者崩溃后会过期' },
     failure: { en: 'the lock could stay for ever', zh: '锁可能永不过期' },
-    unseen: { en: 'No run showed that the key gets a TTL', zh: '没有哪次运行表明该键设置了 TTL' },
+    unseen: { en: 'Cannot tell whether the key gets a TTL', zh: '无法判断该键是否设置了 TTL' },
     remedy: {
       en: 'Give the SET a TTL, and write its options in the call itself',
       zh: '请给 SET 加上 TTL，并把选项直接写在调用中',
@@ -44,8 +44,8 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
     title: { en: 'Its own release succeeds', zh: '自己的释放能成功' },
     failure: { en: 'its release did not remove its key', zh: '释放操作没有删除自己的键' },
     unseen: {
-      en: 'No run showed that the release removes the key which the acquire has set',
-      zh: '没有哪次运行表明释放操作删除了加锁时写入的键',
+      en: 'Cannot tell whether the release removes the key which the acquire has set',
+      zh: '无法判断释放操作是否会删除加锁时写入的键',
     },
     remedy: {
       en: 'Pass the release the same variables for the key and the token as the acquire',
@@ -56,8 +56,8 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
     title: { en: 'Every exit releases it', zh: '每条退出路径都会释放' },
     failure: { en: 'a path ended with the lock still held', zh: '有一条路径结束时锁仍未释放' },
     unseen: {
-      en: 'No run followed the exits between the acquire and the release',
-      zh: '没有哪次运行走过加锁与释放之间的退出路径',
+      en: 'Cannot tell whether every path after the acquire releases the lock',
+      zh: '无法判断加锁之后的每条路径是否都会释放锁',
     },
     remedy: {
       en: 'Start a `try` directly after the acquire. Release in its `finally`, or only in its `catch` if a later request releases the lock',
@@ -71,8 +71,8 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       zh: '超时的请求仍会改动下一个持有者的锁',
     },
     unseen: {
-      en: "No run showed that a late request leaves the next holder's key alone",
-      zh: '没有哪次运行表明超时的请求不会改动下一个持有者的键',
+      en: "Cannot tell whether a request that outlasts the TTL leaves the next holder's key alone",
+      zh: '无法判断执行超过 TTL 的请求是否会改动下一个持有者的键',
     },
     remedy: {
       en: 'Make a random token for each acquire, and change the key only in a script that compares it',

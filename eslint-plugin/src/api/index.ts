@@ -46,6 +46,7 @@ export type { HostConfig, ProjectOptions, RequestOptions } from './options.js';
 export type { Project };
 export type * from '../project/records/index.js';
 export { isAdvisory, isAssumption } from '../project/records/texts.js';
+export { explainUndecided, type Doubt } from '../project/verdict/obligations.js';
 export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.js';
 export { createProject, pageOf };
 

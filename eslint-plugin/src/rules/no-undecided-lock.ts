@@ -1,5 +1,5 @@
-import type { Gap, Lock } from '../project/records/index.js';
-import { isAdvisory } from '../project/records/texts.js';
+import type { Lock } from '../project/records/index.js';
+import { explainUndecided } from '../project/verdict/obligations.js';
 import type { Text } from '../support/text.js';
 import { basename } from '../workspace/files.js';
 import { defineRule, type Message } from './define-rule.js';
@@ -27,16 +27,13 @@ export default defineRule({
     },
   },
   checkVerdicts({ summary, locks }) {
-    const undecided = locks.flatMap(
-      ({ verdict, confidence, uses, gaps, obligations, keyPattern, key }): Message<MessageId>[] => {
-        const range = uses.find(({ path }) => path === summary.path)?.range;
-        if (verdict !== 'undecided' || !range) return [];
-        const gap = gaps.find(({ kind }) => !isAdvisory(kind));
-        return gap && confidence !== 'undecided'
-          ? [{ range, messageId: 'notChecked', data: { gap: describeGap(gap, obligations) } }]
-          : [{ range, messageId: 'possibleLock', data: { key: quote(keyPattern ?? key) } }];
-      },
-    );
+    const undecided = locks.flatMap((lock): Message<MessageId>[] => {
+      const range = lock.uses.find(({ path }) => path === summary.path)?.range;
+      if (lock.verdict !== 'undecided' || !range) return [];
+      return lock.confidence === 'undecided'
+        ? [{ range, messageId: 'possibleLock', data: { key: quote(lock.keyPattern ?? lock.key) } }]
+        : [{ range, messageId: 'notChecked', data: { gap: describeDoubt(lock) } }];
+    });
     const unfinished = summary.gaps.map(({ path, range, message }): Message<MessageId> => ({
       range: path === summary.path ? range : [0, 0],
       messageId: 'notChecked',
@@ -46,14 +43,11 @@ export default defineRule({
   },
 });
 
-/** Names the open obligation, the line and the remedy. Go, Java and Python have only the gap. */
-function describeGap(gap: Gap, obligations: Lock['obligations']): Text {
-  const reason = gap.message.replace(/[.。]$/, '');
-  const row = obligations.find(({ gaps }) => gaps.includes(gap));
-  if (!row?.remedy) return { en: reason, zh: reason };
-  const place = `${basename(gap.path)}:${gap.line}`;
+function describeDoubt(lock: Lock): Text {
+  const [en, zh] = [explainUndecided(lock, 'en'), explainUndecided(lock, 'zh')];
+  const place = en.place && `${basename(en.place.path)}:${en.place.line}`;
   return {
-    en: `Not shown: ${row.title.toLowerCase()}. ${reason} (${place}). ${row.remedy}`,
-    zh: `未能验证：${row.title}。${reason}（${place}）。${row.remedy}`,
+    en: `${en.reason}${place ? ` (${place})` : ''}. ${en.action}`,
+    zh: `${zh.reason}${place ? `（${place}）` : ''}。${zh.action}`,
   };
 }

@@ -134,6 +134,8 @@ export interface LockEntry extends Pick<Lock, 'confidence' | 'lifetime' | 'ttlMs
   /** What a pass rests on: runs of two requests, then assumptions. Empty for other verdicts. */
   readonly basis: readonly (Note & { readonly isAssumption: boolean })[];
   readonly gaps: readonly Note[];
+  /** What to do about an undecided lock. */
+  readonly advice: string | null;
 }
 
 export interface ObligationEntry extends Pick<ObligationRow, 'name' | 'remedy' | 'status' | 'title'> {

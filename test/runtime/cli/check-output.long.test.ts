@@ -41,8 +41,8 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock says 
          + |   try { await work(); } finally { await releaseLease(lease); }
 
     undecided.js:4:9  undecided  export:lock:*
-      may be a lock. A key named as a lock is deleted, but no acquire was found.
-      → settle it with a comment above the acquire: \`// lockproof: lock\` or \`// lockproof: not-a-lock\`
+      Cannot tell whether this key is a lock. A key named as a lock is deleted, but no acquire was found.
+      → Write \`// lockproof: lock\` above this command, or \`// lockproof: not-a-lock\` if the key is not a lock
 
     To apply the safe fixes, run: npx --no lockproof check --fix
     Checked 3 files: 1 finding (and 1 related); 3 locks: 1 pass, 1 wrong, 1 undecided.
@@ -150,6 +150,27 @@ export const cancel = (seat, userId) => redis.call('DELIFEQ', 'seat:lock:' + sea
     'TTL 600000 ms, a hold that a later request ends',
   );
   expect((await checkJson(folder)).locks).toMatchObject([{ lifetime: 'hold' }, { lifetime: 'section' }]);
+});
+
+test('the report, --locks and the rule name an unread call, and give the same advice', async () => {
+  const code = `import { Redis } from 'ioredis';
+import { ensure } from 'guards';
+const redis = new Redis();
+const FREE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+export async function ship(id) {
+  const token = crypto.randomUUID();
+  ensure(await redis.set('lock:' + id, token, 'PX', 8000, 'NX'));
+  try { await dispatch(id); } finally { if (!(await redis.eval(FREE, 1, 'lock:' + id, token))) console.warn('lost'); }
+}`;
+  const config = JSON.stringify({ rules: { 'no-undecided-lock': 'error' } });
+  const folder = project([], { 'a.js': code });
+  const withRule = project([], { 'a.js': code, 'lockproof.config.json': config });
+  for (const { stdout } of [await check(folder), await check(folder, '--locks'), await check(withRule)]) {
+    const text = stdout.replaceAll(/\s+/g, ' ');
+    expect(text).toContain('Cannot tell whether `ensure()` stops a request that did not get the lock');
+    expect(text).toContain('Test the reply of the acquire in your own code');
+    expect(text).not.toContain('lockproof: lock');
+  }
 });
 
 test('an undecided lock fails only on request, and shows the comment that settles it', async () => {

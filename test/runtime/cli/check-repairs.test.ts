@@ -393,14 +393,14 @@ test('skipped tests are mentioned only with --locks', async () => {
   expect((await check(cwd, '--locks')).stdout).toContain('1 file skipped (a.test.js)');
 });
 
-test('an unknown release script gets only the comment that settles it', async () => {
+test('an unknown release script gets the advice for a script', async () => {
   const code = WRONG.replace("'locked'", 'token')
     .replace('  const ok', '  const token = crypto.randomUUID();\n$&')
     .replace('await redis.del(key);', 'if (!(await redis.eval(await loadScript(), 1, key, token))) log();')
     .replaceAll(/(?<=set\(|1, )key/g, "'seat:lock'");
   const { stdout } = await check(project([], { 'a.js': code }));
   expect(stdout).toMatch(
-    /^a\.js:5:\d+ {2}undecided {2}seat:lock\n(?:.+\n)+ {2}→ if that script compares the token, write `\/\/ lockproof: lock` above the acquire\n\n/,
+    /^a\.js:5:\d+ {2}undecided {2}seat:lock\n(?:.+\n)+ {2}→ Put the text of the script [^→]+`\/\/\s+lockproof:\s+lock`\s+above\s+the\s+acquire\n\n/,
   );
 });
 

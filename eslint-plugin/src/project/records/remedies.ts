@@ -1,4 +1,4 @@
-/** The change of the code that closes each kind of gap. */
+/** What the user should do about each kind of gap. `{{lock}}` and `{{notALock}}` stand for the two comments. */
 import type { GapName } from 'lockproof-engine';
 import type { Text } from '../../support/text.js';
 import type { ProjectGap } from './texts.js';
@@ -9,8 +9,18 @@ const SHORTEN: Text = {
 };
 
 const CALL_DIRECTLY: Text = {
+  en: "Import the lock's helper and call it directly, or review the caller and write `{{lock}}` above the acquire",
+  zh: '请导入加锁函数并直接调用它，或者在检查过调用方之后，在加锁语句上方写 `{{lock}}`',
+};
+
+const IMPORT_HELPER: Text = {
   en: "Import the lock's helper where it is used, and call it directly",
   zh: '请在使用处导入加锁函数，并直接调用它',
+};
+
+export const SAY_WHETHER_LOCK: Text = {
+  en: 'Write `{{lock}}` above this command, or `{{notALock}}` if the key is not a lock',
+  zh: '如果这个键是锁，请在这条命令上方写 `{{lock}}`，否则写 `{{notALock}}`',
 };
 
 const OWN_VARIABLES: Text = {
@@ -24,8 +34,8 @@ const OWN_TOKEN: Text = {
 };
 
 const STOP_ON_LOSS: Text = {
-  en: "Check the owner or the renewal's reply in your own code, and stop the work if the key is another's",
-  zh: '请在自己的代码中检查持有者或续期的返回值，该键已属于别人时停止业务',
+  en: 'In your own code, test the stored owner or the reply of the renewal, and stop the work if the lock is lost',
+  zh: '请在自己的代码中检查持有者或续期的返回值，并在锁丢失时停止业务',
 };
 
 const RELEASE_LAST: Text = {
@@ -48,14 +58,13 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
   budgetExhausted: SHORTEN,
   commandNotChecked: COMPARE_OWNER,
   commandNotReached: COMPARE_OWNER,
-  defectNotReported: COMPARE_OWNER,
   helperNotRead: {
     en: 'Import the helper from a file of the project, or name it in the `wrappers` setting',
     zh: '请从项目内的文件导入该函数，或在 `wrappers` 设置中列出它',
   },
   scriptNotRead: {
-    en: 'Keep the text of the script in a constant, or in a `.lua` file of the project',
-    zh: '请把脚本内容放在常量中，或放在项目内的 `.lua` 文件中',
+    en: 'Put the text of the script into a constant or a `.lua` file of the project, or check that it compares the token and write `{{lock}}` above the acquire',
+    zh: '请把脚本内容放在项目内的常量或 `.lua` 文件中，或者确认它会比较令牌，再在加锁语句上方写 `{{lock}}`',
   },
   unresolvedImport: {
     en: 'Make that import resolve, by its path or by `paths` in tsconfig.json',
@@ -68,8 +77,8 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
   },
   deposedWorks: STOP_ON_LOSS,
   endsHeld: {
-    en: 'Release the lock on that path too, or write `// lockproof: not-a-lock` above the acquire if the key is meant to expire',
-    zh: '请在那条路径上也释放锁；如果该键本来就要自然过期，请在加锁的上一行写 `// lockproof: not-a-lock`',
+    en: 'Release the lock on that path too, or write `{{notALock}}` above the acquire if the key is meant to expire',
+    zh: '请在那条路径上也释放锁；如果该键本来就要自然过期，请在加锁的上一行写 `{{notALock}}`',
   },
   failureIgnored: {
     en: 'Stop the request if the acquire fails with an error',
@@ -84,8 +93,8 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
     zh: '请在加锁的函数中释放这个句柄',
   },
   handoverNotFollowed: {
-    en: 'Test the acquire and send the release in your own code, outside of that call',
-    zh: '请在那次调用之外，由自己的代码判断加锁结果并释放锁',
+    en: 'Release the lock in a `finally` of your own code, outside that call',
+    zh: '请在那次调用之外，在自己代码的 `finally` 中释放锁',
   },
   heldWithoutTtl: {
     en: 'Set the TTL in this command, or keep it with KEEPTTL',
@@ -99,22 +108,19 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
   lateOwnerWorks: STOP_ON_LOSS,
   listNotFollowed: OWN_VARIABLES,
   lossNotFollowed: STOP_ON_LOSS,
-  mayNotBeLock: {
-    en: 'Write `// lockproof: lock` or `// lockproof: not-a-lock` above this command',
-    zh: '请在这条命令的上一行写 `// lockproof: lock` 或 `// lockproof: not-a-lock`',
-  },
+  mayNotBeLock: SAY_WHETHER_LOCK,
   mixedDialects: CLIENT_OPTIONS,
   mixinNotFollowed: {
-    en: 'Make sure that the base class does not acquire this key',
-    zh: '请确认基类不会再次获取这个键',
+    en: 'Check that the base class does not acquire this key, and then write `{{lock}}` above the acquire',
+    zh: '请确认基类不会再次获取这个键，然后在加锁语句上方写 `{{lock}}`',
   },
   optionsNotRead: CLIENT_OPTIONS,
   optionsUnsure: CLIENT_OPTIONS,
   orderNotFollowed: RELEASE_LAST,
   overlapNotFollowed: OWN_TOKEN,
   refusalNotFollowed: {
-    en: 'Test the reply in your own code, before it goes to that call',
-    zh: '请先在自己的代码中判断返回值，再把它传给那次调用',
+    en: 'Test the reply of the acquire in your own code, and return or throw if it did not get the lock',
+    zh: '请在自己的代码中判断加锁的返回值，没有拿到锁时返回或抛出异常',
   },
   refusalOnlyLogged: {
     en: 'Return after the log line, unless the work is right without the lock',
@@ -130,7 +136,7 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
     zh: '请在主节点停止时发送这段脚本',
   },
   releaseSkipped: {
-    en: 'Release the lock on both sides of this condition',
+    en: 'Release the lock in both branches',
     zh: '请在这个条件的两个分支中都释放锁',
   },
   releasedAtExit: {
@@ -147,11 +153,11 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
     zh: '请传入正整数作为 TTL',
   },
   unconfirmed: {
-    en: 'Check with the `strict` preset to see the finding',
-    zh: '请用 `strict` 预设检查，查看这个问题',
+    en: 'Run `lockproof check --preset strict` to see the finding and its fix',
+    zh: '请运行 `lockproof check --preset strict` 查看该问题及其修复',
   },
-  unreachedAcquire: CALL_DIRECTLY,
-  unresolvedReceiver: CALL_DIRECTLY,
+  unreachedAcquire: IMPORT_HELPER,
+  unresolvedReceiver: IMPORT_HELPER,
   workNotAwaited: {
     en: 'Await this call before the release',
     zh: '请在释放锁之前 await 这次调用',
@@ -159,6 +165,7 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
   workOutsideLock: RELEASE_LAST,
   acquireMissesKey: null,
   annotationUnused: null,
+  defectNotReported: null,
   exitNotFollowed: null,
   indexIncomplete: null,
   keyEscapes: null,

@@ -33,24 +33,24 @@ const GAPS = {
     zh: '注释声明这里是锁，但没有识别到加锁操作。如果调用的是加锁函数，请把它加入 `wrappers` 配置',
   },
   budgetExhausted: {
-    en: 'The analysis of this lock reached its step limit',
-    zh: '对这把锁的分析达到了步数上限',
+    en: 'Cannot tell whether this lock is right, because the analysis reached its step limit',
+    zh: '分析达到了步数上限，无法判断这把锁是否正确',
   },
   commandNotChecked: {
-    en: 'This command changes the key, but was not checked as part of the lock',
-    zh: '这条命令会修改该键，但未作为锁的一部分接受检查',
+    en: "Cannot tell whether this command, which changes the key, spares another holder's lock",
+    zh: '这条命令会修改该键，无法判断它是否会破坏其他持有者的锁',
   },
   commandNotReached: {
-    en: 'No analysed path reaches this command on the key',
-    zh: '分析过的路径都没有执行到这条操作该键的命令',
+    en: 'Cannot tell when this command on the key is sent, or whether its sender holds the lock',
+    zh: '无法判断这条操作该键的命令何时发送，也无法判断发送方是否持有锁',
   },
   defectNotReported: {
-    en: 'A run goes wrong here, but there is no finding, because the option for it is off, this code is excluded, or its name suggests that it is deliberate',
-    zh: '运行表明这里有问题，但对应的选项已关闭，或这段代码被排除在检查之外，或者从名称看是有意为之',
+    en: 'The analysis found that {{detail}}, but no rule reports it, because an option is off, the code is excluded, or its name suggests that it is deliberate',
+    zh: '分析发现{{detail}}，但没有规则报告它，因为对应的选项已关闭、这段代码被排除在检查之外，或者从名称看是有意为之',
   },
   helperNotRead: {
-    en: 'The analysis could not follow this call into the lock helper',
-    zh: '分析未能进入这里调用的锁函数',
+    en: 'Cannot tell what this lock helper does, because its code could not be read',
+    zh: '无法读取这个锁函数的代码，因此无法判断它的行为',
   },
   indexIncomplete: {
     en: 'Not every file could be searched for the key: the repository has more than 50,000 source files, or a folder that cannot be read',
@@ -61,11 +61,14 @@ const GAPS = {
     en: 'This file contains the key, but could not be analysed',
     zh: '该文件包含这个键，但无法分析',
   },
-  mayNotBeLock: { en: '{{detail}}', zh: '{{detail}}' },
+  mayNotBeLock: {
+    en: 'Cannot tell whether this key is a lock. {{detail}}',
+    zh: '无法判断这个键是不是锁。{{detail}}',
+  },
   notShown: { en: '{{detail}}', zh: '{{detail}}' },
   scriptNotRead: {
-    en: 'The text of this Lua script is not known here, so it was not checked',
-    zh: '无法确定这段 Lua 脚本的内容，因此未作检查',
+    en: 'Cannot tell whether this Lua script compares the token, because its text could not be read',
+    zh: '无法读取这段 Lua 脚本的内容，因此无法判断它是否会比较令牌',
   },
   unconfirmed: {
     en: '`{{detail}}` may apply here; only `strict` reports it',
@@ -77,8 +80,8 @@ const GAPS = {
     zh: '无法解析导入 `{{detail}}`',
   },
   unresolvedReceiver: {
-    en: 'This may be a lock helper of the project, but the call could not be resolved',
-    zh: '这可能是项目中的加锁函数，但无法确定这次调用的目标',
+    en: 'Cannot tell which function this calls, and it may be a lock helper of the project',
+    zh: '无法判断这里调用的是哪个函数，它可能是项目中的加锁函数',
   },
   valueEscapes: {
     en: 'The stored value is passed to code that was not analysed',
@@ -102,8 +105,11 @@ export function obligationsOfGap(kind: string): readonly Obligation[] {
   return [BEFORE_ACQUIRE.has(kind) ? 'excludes' : 'sparesSuccessor'];
 }
 
+export const wordGap = (kind: ProjectGap, language: keyof Text, detail = ''): string =>
+  fill(GAPS[kind][language], { detail });
+
 export function createGap(kind: keyof typeof GAPS, place: Location, language: keyof Text, detail = ''): Gap {
-  return { ...locationOf(place), kind, message: fill(GAPS[kind][language], { detail }) };
+  return { ...locationOf(place), kind, message: wordGap(kind, language, detail) };
 }
 
 /** Gaps that limit what a fix may assume. The lock's own commands were still checked. */

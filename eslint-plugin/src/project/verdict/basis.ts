@@ -5,7 +5,9 @@ import { locationOf } from '../../frontends/parse/lines.js';
 import { distinct } from '../../support/groups.js';
 import type { FileLock } from '../../locks/index.js';
 import { hasUnsureOptions } from '../../locks/unsure-options.js';
-import type { Text } from '../../support/text.js';
+import { fill, type Text } from '../../support/text.js';
+import type { Node } from '../../support/types.js';
+import { calleeName } from '../../semantic/syntax/ast.js';
 import { findAnnotation } from '../../semantic/syntax/annotations.js';
 import { locate } from '../../semantic/sources.js';
 import { isFallback } from './helper-defects.js';
@@ -18,10 +20,21 @@ export const isAccepted = ({ acquire }: FileLock): boolean =>
 
 const isGap = (lock: FileLock, name: BasisName): boolean => BASES[name].kind === 'gap' && !isAccepted(lock);
 
-export function createBasis(name: BasisName, place: Location, language: keyof Text): Basis {
-  const { kind, [language]: message } = BASES[name];
-  return { ...locationOf(place), kind: name, isAssumption: kind !== 'run', message };
+/** The sentence of a basis or gap, with the name of the call at its site. */
+function wordBasis(name: BasisName, language: keyof Text, site?: Node): string {
+  const callee = site?.type === 'CallExpression' && calleeName(site);
+  const call = callee
+    ? { en: `\`${callee}()\``, zh: ` \`${callee}()\` ` }
+    : { en: 'this call', zh: '这次调用' };
+  return fill(BASES[name][language], { call: call[language] });
 }
+
+export const createBasis = (name: BasisName, place: Location, language: keyof Text, site?: Node): Basis => ({
+  ...locationOf(place),
+  kind: name,
+  isAssumption: BASES[name].kind !== 'run',
+  message: wordBasis(name, language, site),
+});
 
 /** A helper that runs as an entry assumes these of its callers. The run of a caller shows the same obligations. */
 const STAND_INS: Readonly<Partial<Record<BasisName, BasisName>>> = {
@@ -45,7 +58,7 @@ export const describeBases = (lock: FileLock, language: keyof Text): Basis[] =>
   basesOf(lock).flatMap(({ name, site }) => {
     const isShown = lock.bases.some((other) => other.name === STAND_INS[name]);
     const location = !isGap(lock, name) && !isShown && locate(site);
-    return location ? createBasis(name, location, language) : [];
+    return location ? createBasis(name, location, language, site) : [];
   });
 
 /** The defects that the lock's runs show. Those of a fallback which no caller reaches rest on the callers instead. */
@@ -70,7 +83,7 @@ export function sortSightings(file: OpenFile, lock: FileLock): Pick<LockFragment
 export const listUnfollowed = (lock: FileLock, language: keyof Text): Gap[] =>
   basesOf(lock).flatMap(({ name, site }) => {
     const location = isGap(lock, name) && locate(site);
-    return location ? { ...location, kind: name, message: BASES[name][language] } : [];
+    return location ? { ...location, kind: name, message: wordBasis(name, language, site) } : [];
   });
 
 /** A delete that is taken for a forced release is checked by no rule, in whichever file it stands. */

@@ -8,7 +8,8 @@ import {
   type Obligation,
 } from 'lockproof-engine';
 import { distinct } from '../../support/groups.js';
-import type { Text } from '../../support/text.js';
+import { annotationFor } from '../../semantic/syntax/annotations.js';
+import { fill, type Text } from '../../support/text.js';
 import { createBasis } from './basis.js';
 import type {
   Basis,
@@ -20,8 +21,8 @@ import type {
   ObligationRow,
   Refutation,
 } from '../records/index.js';
-import { GAP_REMEDIES } from '../records/remedies.js';
-import { createGap, isAdvisory, obligationsOfGap } from '../records/texts.js';
+import { GAP_REMEDIES, SAY_WHETHER_LOCK } from '../records/remedies.js';
+import { createGap, isAdvisory, isAssumption, obligationsOfGap, wordGap } from '../records/texts.js';
 
 type Table = Pick<Lock, 'basis' | 'gaps' | 'obligations' | 'verdict'>;
 
@@ -80,9 +81,42 @@ function withDoubtAsGap(lock: LockFragment, place: Location, { language }: Repor
 }
 
 /** @param gap the obligation's own gap, or else the one that has kept the runs from it */
-function findRemedy(name: Obligation, gap: Gap | undefined): Text {
+function findRemedy(name: Obligation | undefined, gap: Gap | undefined): Text {
   const open = gap ? obligationsOf(gap) : [];
-  return GAP_REMEDIES[gap?.kind ?? ''] ?? OBLIGATIONS[open.includes(name) ? name : (open[0] ?? name)].remedy;
+  const obligation = open.find((each) => each === name) ?? open[0] ?? name;
+  return GAP_REMEDIES[gap?.kind ?? ''] ?? (obligation ? OBLIGATIONS[obligation].remedy : SAY_WHETHER_LOCK);
+}
+
+/** Writes the comments in the syntax of the file's language. */
+const wordRemedy = (remedy: Text, path: string, language: keyof Text): string =>
+  fill(remedy[language], { lock: annotationFor(path, 'lock'), notALock: annotationFor(path, 'not-a-lock') });
+
+export interface Doubt {
+  /** What the analysis cannot tell, without a full stop. */
+  readonly reason: string;
+  /** The code that the reason speaks of. Null if it speaks of the key. */
+  readonly place: Location | null;
+  /** What the user should do, without a full stop. */
+  readonly action: string;
+}
+
+/** Why a lock is undecided and what to do about it. The command line, ESLint and the editor all print this. */
+export function explainUndecided(lock: Lock, language: keyof Text): Doubt {
+  const path = (lock.uses[0] ?? lock.gaps[0])?.path ?? '';
+  const open = lock.gaps.filter(({ kind }) => !isAdvisory(kind) && kind !== 'mayNotBeLock');
+  // A likely finding comes first, and then a gap that no comment closes.
+  const gap =
+    open.find(({ kind }) => kind === 'unconfirmed') ??
+    open.find(({ kind }) => !isAssumption(kind)) ??
+    open[0];
+  const row = lock.obligations.find(({ gaps }) => gap && gaps.includes(gap));
+  const remedy = lock.confidence === 'undecided' ? SAY_WHETHER_LOCK : findRemedy(row?.name, gap);
+  const reason = gap?.message ?? wordGap('mayNotBeLock', language, lock.evidence[0]?.message);
+  return {
+    reason: reason.replace(/[.。]\s*$/, ''),
+    place: gap ?? null,
+    action: wordRemedy(remedy, path, language),
+  };
 }
 
 function judgeObligation(
@@ -107,7 +141,11 @@ function judgeObligation(
     findings: refuting,
     remedy:
       status === 'notShown'
-        ? findRemedy(name, gaps[0] ?? lock.gaps.find(({ kind }) => !isAdvisory(kind)))[language]
+        ? wordRemedy(
+            findRemedy(name, gaps[0] ?? lock.gaps.find(({ kind }) => !isAdvisory(kind))),
+            place.path,
+            language,
+          )
         : null,
   });
   if (refuting.length > 0) return row('refuted');
@@ -118,8 +156,7 @@ function judgeObligation(
   const gaps = known.length > 0 ? known : unreported.gaps;
   if (gaps.length > 0 || lock.confidence === 'undecided') return row('notShown', basis, gaps);
   if (OF_ACQUIRE.has(name) && lock.uses.every(({ role }) => role !== 'acquire')) return row('notApplicable');
-  if (basis.length > 0)
-    return row(basis.some(({ isAssumption }) => isAssumption) ? 'assumed' : 'shown', basis);
+  if (basis.length > 0) return row(basis.some((each) => each.isAssumption) ? 'assumed' : 'shown', basis);
   if (lock.evidence.some((each) => each.name === 'annotatedLock'))
     return row('assumed', [createBasis('annotated', place, language)]);
   // A finding or another gap explains why the runs ended before they got here.
@@ -157,7 +194,10 @@ function explainUnreported(
     gaps: own.flatMap((each) =>
       excuseOf(each) || findings.length > 0
         ? []
-        : { ...createGap('defectNotReported', each, language), obligation: name },
+        : {
+            ...createGap('defectNotReported', each, language, OBLIGATIONS[name].failure[language]),
+            obligation: name,
+          },
     ),
   };
 }

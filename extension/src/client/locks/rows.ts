@@ -132,6 +132,7 @@ function createLockRow(lock: LockEntry): Row {
       ...obligations.map(createObligationRow),
       ...basis.filter((note) => !isListed(note)).map(createBasisRow),
       ...gaps.filter((note) => !isListed(note)).map((note) => createNoteRow(note, UNDECIDED)),
+      ...(obligations.some(({ remedy }) => remedy === lock.advice) ? [] : listAdviceRows(lock.advice)),
     ],
     lock,
     finding: mainFinding ?? undefined,
@@ -170,16 +171,19 @@ function createNoteRow(note: Note, iconPath: ThemeIcon): Row {
   return { label: place, description: note.message, iconPath, tooltip, command };
 }
 
+const listAdviceRows = (advice: string | null): Row[] =>
+  advice === null ? [] : [{ label: advice, tooltip: advice, iconPath: new ThemeIcon('lightbulb') }];
+
 /** What an obligation rests on stands below it, and is open where the user has to act. */
 function createObligationRow({ title, status, notes, remedy }: ObligationEntry): Row {
   const isOpen = status === 'notShown';
   const children: Row[] = [
     ...notes.map((note) => (isOpen ? createNoteRow(note, UNDECIDED) : createBasisRow(note))),
-    ...(remedy === null ? [] : [{ label: remedy, tooltip: remedy, iconPath: new ThemeIcon('lightbulb') }]),
+    ...listAdviceRows(remedy),
   ];
   return {
     label: title,
-    description: isOpen ? l10n.t('not shown') : status === 'assumed' ? l10n.t('assumed') : l10n.t('shown'),
+    description: isOpen ? l10n.t('cannot tell') : status === 'assumed' ? l10n.t('assumed') : l10n.t('shown'),
     iconPath: isOpen ? UNDECIDED : new ThemeIcon(status === 'assumed' ? 'info' : 'check'),
     tooltip: [title, ...notes.map(({ message }) => message)].join('\n'),
     ...(children.length > 0 && { collapsibleState: isOpen ? Expanded : Collapsed, children }),

@@ -1,6 +1,7 @@
 /** The `Lock` records of the scanned files, for the "Redis Locks" view. */
 import { basename } from 'node:path';
 import {
+  explainUndecided,
   groupDefects,
   overlaps,
   type Basis,
@@ -55,7 +56,7 @@ const isPartOf = (defect: Defect | undefined, finding: Finding): boolean =>
   !!defect?.findings.some((each) => idOf(each) === idOf(finding));
 
 /** @param shared the defects of helpers that several locks go through */
-function describeLock({ sources, texts }: Context, lock: Lock, shared: readonly Defect[]): LockEntry {
+function describeLock({ scope, sources, texts }: Context, lock: Lock, shared: readonly Defect[]): LockEntry {
   const { id, confidence, lifetime, ttlMs, findings } = lock;
   const toProblem = (finding: Finding): Problem => ({
     ...sources.locate(finding),
@@ -107,6 +108,7 @@ function describeLock({ sources, texts }: Context, lock: Lock, shared: readonly 
     obligations: main || confidence === 'undecided' ? [] : lock.obligations.map(toObligation),
     basis: (verdict === 'pass' ? lock.basis : []).map(toBasis),
     gaps: lock.gaps.map(toNote),
+    advice: verdict === 'undecided' ? toPlainText(explainUndecided(lock, scope.language).action) : null,
   };
 }
 

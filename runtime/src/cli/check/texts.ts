@@ -86,14 +86,9 @@ export const catalog = {
     zh: (rule) => `${rule} 已被注释或排除规则隐藏`,
   }),
   confidence: {
-    confirmed: { en: 'not fully checked', zh: '未能完整检查' },
     likely: { en: 'probably a lock', zh: '很可能是锁' },
     undecided: { en: 'may be a lock', zh: '可能是锁' },
   },
-  withEvidence: message({
-    en: (doubt: string, evidence: string) => `${doubt}. ${evidence}`,
-    zh: (doubt, evidence) => `${doubt}。依据：${evidence}`,
-  }),
   atLine: message({
     en: (line: number) => ` (line ${line})`,
     zh: (line) => `（第 ${line} 行）`,
@@ -118,13 +113,12 @@ export const catalog = {
     shown: { en: 'shown', zh: '已验证' },
     assumed: { en: 'assumed', zh: '基于假设' },
     refuted: { en: 'refuted', zh: '不成立' },
-    notShown: { en: 'not shown', zh: '未能验证' },
+    notShown: { en: 'cannot tell', zh: '无法判断' },
     notApplicable: { en: 'does not apply without the acquire', zh: '没有加锁操作，不适用' },
   },
-  notShown: message({
-    en: (obligation: string, reason: string, place: string) =>
-      `Not shown: ${obligation.toLowerCase()}. ${reason} (${place})`,
-    zh: (obligation, reason, place) => `未能验证：${obligation}。${reason}（${place}）`,
+  withPlace: message({
+    en: (reason: string, place: string) => `${reason} (${place})`,
+    zh: (reason, place) => `${reason}（${place}）`,
   }),
   next: {
     fix: { en: '--fix fixes it', zh: '--fix 可以自动修复' },
@@ -136,10 +130,6 @@ export const catalog = {
       en: (title: string) => `Fix with --fix --unsafe-fixes: ${title}`,
       zh: (title) => `用 --fix --unsafe-fixes 修复：${title}`,
     }),
-    useStrict: {
-      en: '--preset strict shows the finding and its fix',
-      zh: '加上 --preset strict 可查看该问题及其修复',
-    },
     unsafeFix: message({
       en: (title: string) => `${title} (--fix --unsafe-fixes)`,
       zh: (title) => `${title}（运行 --fix --unsafe-fixes）`,
@@ -152,29 +142,10 @@ export const catalog = {
       en: 'the fix was not applied: it also edits a file that this run leaves out',
       zh: '未应用修复：它还需要修改本次检查范围之外的文件',
     },
-    settle: message({
-      en: (isLock: string, isNotLock: string) =>
-        `settle it with a comment above the acquire: \`${isLock}\` or \`${isNotLock}\``,
-      zh: (isLock, isNotLock) => `请在加锁语句上方用注释确认：\`${isLock}\` 或 \`${isNotLock}\``,
-    }),
-    confirm: message({
-      en: (isLock: string) =>
-        `make sure that this code releases only its own lock, then write \`${isLock}\` above the acquire`,
-      zh: (isLock) => `请确认这段代码只会释放自己持有的锁，然后在加锁语句上方写 \`${isLock}\``,
-    }),
-    confirmScript: message({
-      en: (isLock: string) => `if that script compares the token, write \`${isLock}\` above the acquire`,
-      zh: (isLock) => `如果那段脚本会比较令牌，请在加锁语句上方写 \`${isLock}\``,
-    }),
     dismiss: message({
       en: (isNotLock: string) =>
-        `review the command that no run reached; if it does not acquire a lock, write \`${isNotLock}\` above it`,
+        `Review the command that the analysis did not reach. If it does not acquire a lock, write \`${isNotLock}\` above it`,
       zh: (isNotLock) => `请人工检查未执行到的语句；如果它并不是加锁，可在它上方写 \`${isNotLock}\``,
-    }),
-    review: message({
-      en: (isNotLock: string) =>
-        `review what the analysis could not follow; if this is not a lock, write \`${isNotLock}\` above the acquire`,
-      zh: (isNotLock) => `请人工检查分析未覆盖的位置；如果这不是锁，在加锁语句上方写 \`${isNotLock}\``,
     }),
   },
   byHand: message({
@@ -230,9 +201,9 @@ export const catalog = {
   }),
   baselineWritten: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'finding')} written to ${file}: later runs report only new ones. Commit the file, and name it as "baseline" in lockproof.config.json.`,
+      `${plural(count, 'finding')} written to ${file}, counting related ones: later runs report only new ones. Commit the file, and name it as "baseline" in lockproof.config.json.`,
     zh: (file, count) =>
-      `${count} 个问题已写入 ${file}，之后只报告新问题。请提交该文件，并把它写入 lockproof.config.json 的 "baseline"。`,
+      `${count} 个问题（含相关问题）已写入 ${file}，之后只报告新问题。请提交该文件，并把它写入 lockproof.config.json 的 "baseline"。`,
   }),
   baselineKnows: message({
     en: (file: string, count: number) =>
@@ -345,6 +316,11 @@ export const catalog = {
   unsafeLeft: message({
     en: (command: string) => `Unsafe fixes are left. Review what they change, then run: ${command}`,
     zh: (command) => `还有不安全的修复没有应用。请先确认它们的改动，再运行：${command}`,
+  }),
+  unsafeForBaseline: message({
+    en: (command: string) =>
+      `Unsafe fixes may repair findings that are still in the baseline. To see them, run: ${command}`,
+    zh: (command) => `不安全的修复也许能修复基线中剩下的问题。要查看它们，请运行：${command}`,
   }),
   noFiles: { en: 'No file to check.', zh: '没有可检查的文件。' },
   checked: message({

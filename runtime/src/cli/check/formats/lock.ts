@@ -56,6 +56,8 @@ function listReasons(lock: Lock, run: Run): string[] {
   const isUnlisted = (entry: unknown): boolean => !listed.has(entry);
   // What two requests did says nothing about a lock that has a finding, or may have one under another rule.
   const hasBasis = table.length === 0 && verdict !== 'wrong' && !run.options.rules;
+  const action = verdict === 'undecided' ? describeSettling(lock, run) : null;
+  const isInTable = table.some((row) => row.remedy === action && row.gaps.length > 0);
   return [
     ...evidence.map(({ message }) => paragraph(`· ${message}`, run)),
     ...table.flatMap((row) => formatObligation(row, run)),
@@ -64,7 +66,7 @@ function listReasons(lock: Lock, run: Run): string[] {
       ...describeGaps(gaps.filter(isUnlisted)).map((gap) => `? ${gap}`),
       ...findings.filter(isUnlisted).map((each) => `× ${describeFinding(each)}`),
       ...suppressed.map((each) => `! ${formatPosition(each)}: ${check.disabledRule(each.rule)}`),
-      ...(verdict === 'undecided' ? [`→ ${describeSettling(lock, run)}`] : []),
+      ...(action === null || isInTable ? [] : [`→ ${action}`]),
     ]
       .filter((line, index, all) => all.indexOf(line) === index)
       .map((line) => paragraph(line, run)),

@@ -48,32 +48,14 @@ export function describeNextStep(finding: ReportedFinding, run: Run): string {
   return fix?.kind === 'unsafe' ? next.withHelp(next.unsafeFix(fix.title), command) : command;
 }
 
-/** A confirmed lock is undecided only because of its gaps. A comment closes those that are assumptions. */
-export function describeSettling(lock: Lock, { model, texts: { check } }: Run): string {
-  const path = locateLock(lock)?.path ?? '';
-  const [isLock, isNotLock] = [model.annotationFor(path, 'lock'), model.annotationFor(path, 'not-a-lock')];
-  if (lock.confidence !== 'confirmed') return check.next.settle(isLock, isNotLock);
-  if (lock.gaps.some(({ kind }) => kind === 'unconfirmed')) return check.next.useStrict;
-  const open = lock.gaps.filter(({ kind }) => !model.isAdvisory(kind));
-  if (open.length > 0 && open.every(({ kind }) => kind === 'scriptNotRead'))
-    return check.next.confirmScript(isLock);
-  const gap = open.find(({ kind }) => !model.isAssumption(kind));
-  if (!gap) return check.next.confirm(isLock);
-  const remedy = lock.obligations.find(({ gaps }) => gaps.includes(gap))?.remedy;
-  return remedy?.replace(/^[A-Z]/, (letter) => letter.toLowerCase()) ?? check.next.review(isNotLock);
-}
+export const describeSettling = (lock: Lock, { model, analyzer }: Run): string =>
+  model.explainUndecided(lock, analyzer.setup.language).action;
 
 /** With the lock's name. */
 export const describeDoubt = (lock: Lock, run: Run): string =>
   (lock.keyPattern === null ? '' : `\`${nameLock(lock)}\`${run.texts.check.colon}`) + explainDoubt(lock, run);
 
-export function explainDoubt(lock: Lock, { model, texts: { check } }: Run): string {
-  const { gaps, confidence } = lock;
-  const doubt = check.confidence[confidence];
-  const evidence = confidence !== 'confirmed' && lock.evidence[0]?.message;
-  const gap = gaps.find(({ kind }) => !model.isAdvisory(kind) && kind !== 'mayNotBeLock');
-  const open = confidence !== 'undecided' && lock.obligations.find((row) => gap && row.gaps.includes(gap));
-  return gap && open
-    ? check.notShown(open.title, gap.message, formatPosition(gap))
-    : (gap?.message ?? (evidence ? check.withEvidence(doubt, evidence) : doubt));
+export function explainDoubt(lock: Lock, { model, analyzer, texts: { check } }: Run): string {
+  const { reason, place } = model.explainUndecided(lock, analyzer.setup.language);
+  return check.sentence(place ? check.withPlace(reason, formatPosition(place)) : reason);
 }
