@@ -69,6 +69,14 @@ test("after the README's steps every job passes, and a new racing lock fails eac
   expect(await runJobs()).toEqual([1, 1, 1]);
 });
 
+test('--fix names the unsafe fixes while the baseline still has findings', async () => {
+  const cwd = project([], { 'a.js': UNFIXABLE });
+  await check(cwd, '--baseline', 'old.json');
+  expect((await check(cwd, '--baseline', 'old.json', '--fix')).stdout).toContain(
+    '--fix-dry-run --unsafe-fixes',
+  );
+});
+
 test('ESLint reports a new call of a recorded helper at that call, also after a fix of the helper', async () => {
   const cwd = project([...LINTER, 'lockproof'], { 'eslint.config.js': CI, 'locks.js': PLAIN, ...CALLERS });
   await init(cwd, '--ci');

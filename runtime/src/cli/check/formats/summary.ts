@@ -29,6 +29,9 @@ function printNextFix({ result, options, terminal, texts: { check } }: Run): voi
     if (hasFix('safe')) terminal.say(check.fixable(formatRerun(options, '--fix')));
   } else if (!options.unsafeFixes && hasFix('unsafe'))
     terminal.say(check.unsafeLeft(formatRerun(options, '--fix', '--unsafe-fixes')));
+  // No fix is planned for a finding that the baseline hides.
+  else if (!options.unsafeFixes && result.baseline?.old)
+    terminal.say(check.unsafeForBaseline(formatRerun(options, '--fix-dry-run', '--unsafe-fixes')));
 }
 
 function describeCounts({ result, options, texts: { check } }: Run, entries: number): string {
