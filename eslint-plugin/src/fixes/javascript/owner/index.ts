@@ -98,13 +98,13 @@ function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node, isChecke
   const command = lock.all.find((site) => withCallers(site).some(({ call }) => call === reported));
   if (!lock.value.isAccepted) return null;
   if (!command) return matchRenewalBySet(lock, fileLock, reported);
-  if (!isBlind(command.use) || leadsBack(command)) return null;
+  if (!isBlind(command.use)) return null;
   const acquires = lock.all.filter(isAcquire);
   const isRenewal = command.use.role === 'renew';
   const own = findOwnerOfInstance(command, lock);
   if (own)
     return own.isSentByHolder ? { lock, command, owners: new Map([[command, own]]), parameter: null } : null;
-  if (command.use.command.value) return null;
+  if (command.use.command.value || leadsBack(command)) return null;
   // The requests of a section get a token of their own. Only a renewal that none of them sends is left to follow.
   const isSection = lifetimeOf(file, fileLock) === 'section' && (!!fileLock.acquire || isPaired(command));
   const isUnused = !isChecked && isUnusedSibling(command, acquires);
