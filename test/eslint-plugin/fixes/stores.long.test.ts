@@ -29,7 +29,7 @@ function load(files: Files): Program {
   const define = { 'process.env.STORE_URL': JSON.stringify(server.url) };
   const names = ['store', 'harvest', 'weather'];
   for (const name of names) {
-    const { code } = transformSync(files[`${name}.ts`], { loader: 'ts', format: 'cjs', define });
+    const { code } = transformSync(files[`${name}.ts`] ?? '', { loader: 'ts', format: 'cjs', define });
     writeFileSync(join(root, `${name}.js`), code);
   }
   const require = createRequire(join(root, 'main.js'));
