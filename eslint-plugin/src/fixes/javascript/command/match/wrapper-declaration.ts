@@ -72,7 +72,8 @@ export function findWrapperDeclaration(fn: FunctionNode, call: CallExpression): 
   }
   const name = findDeclaredName(fn);
   const whole = [fn, ...ancestorsOf(fn)].find((node) => node.parent?.type === 'Program');
-  if (!name || !whole || functionOf(fn) || propertyName(call.callee) !== name.name) return null;
+  const { source, lateImport } = findImport(call.callee);
+  if (!name || !whole || functionOf(fn) || propertyName(lateImport ?? call.callee) !== name.name) return null;
   const declared = whole.type === 'ExportNamedDeclaration' ? (whole.declaration ?? whole) : whole;
   const [variable] = sourceOf(fn).getDeclaredVariables(declared);
   if (variable && variable.defs.length > 1) return null;
@@ -94,7 +95,6 @@ export function findWrapperDeclaration(fn: FunctionNode, call: CallExpression): 
     return isExported && holders.length > 0 && isListed ? declaration : null;
   }
   if (variable && bindingOf(call.callee) === variable) return declaration;
-  const { source, lateImport } = findImport(call.callee);
   const isDirect = source !== null && projectOf(call).resolve(fileOf(call).path, source) === fileOf(fn).path;
   return isExported && isDirect ? { ...declaration, source, ...(lateImport && { lateImport }) } : null;
 }

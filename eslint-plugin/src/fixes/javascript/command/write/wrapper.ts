@@ -3,6 +3,7 @@
  *
  *     await cache.del(key);        await cache.delIfOwner(key, token);
  */
+import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Signature } from '../../../../semantic/types/contracts.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
@@ -62,13 +63,14 @@ export function callOwnerCheckedCopy(
 
 function nameCopy(call: CallExpression, { imports }: WrapperFamily, names: Names): string {
   const [name, { source, lateImport } = {}] = [textOf(call.callee) + OWNER_SUFFIX, imports.get(call)];
-  return source && !lateImport ? names.import(call, name, source) : name;
+  if (lateImport) return `${propertyName(lateImport) ?? ''}${OWNER_SUFFIX}`;
+  return source ? names.import(call, name, source) : name;
 }
 
 /** A function that loads the wrapper's module when it runs takes the copy from there, in place of an original that nothing else needs. */
 function importLate({ imports }: WrapperFamily, names: Names): DraftEdit[] {
-  return [...imports].flatMap(([call, { lateImport: item }]) => {
-    const name = textOf(call.callee) + OWNER_SUFFIX;
+  return [...imports].flatMap(([call, { lateImport: item, name: original }]) => {
+    const name = original.name + OWNER_SUFFIX;
     if (!item || variableNamed(call, name)) return [];
     const edit = readsOfName(call.callee).length > 1 ? insertIntoList([item], 1, name) : replace(item, name);
     return names.share(item, () => ({ name, edits: [edit] })).edits;
