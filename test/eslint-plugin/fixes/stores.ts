@@ -2,7 +2,7 @@
 import { draw } from '../../../scripts/quality/draw.js';
 import { manifest, type Files } from './fix-project.js';
 
-export const TRAITS = {
+const TRAITS = {
   name: ['del', 'discard', 'wipeEntry'],
   keys: ['one', 'rest', 'list', 'checked list'],
   naming: ['as given', 'prefix', 'namespace', 'optional namespace'],

@@ -41,9 +41,9 @@ test.each([
   ['its function is named for locking', 'visit:*', touch('visit', '', 'runExclusively')],
   ['its key is handed on', 'visit:*', touch('visit', 'await queue.add({ key });')],
   [
-    'a refused request waits',
+    'a refused request waits for a short TTL',
     'visit:*',
-    "export async function touch(id) { await waitForLock('visit:' + id, 60); await save(id); }",
+    "export async function touch(id) { await waitForLock('visit:' + id, 2); await save(id); }",
   ],
   [
     'only its renewal is known',
@@ -61,6 +61,11 @@ test.each([
   ],
 ])('a key stays undecided if %s', async (_, pattern, code) => {
   expect(await verdictsOf(code)).toEqual([`undecided ${pattern}`]);
+});
+
+test('a key that requests wait a minute for, and never release, is a wrong lock', async () => {
+  const code = "export async function touch(id) { await waitForLock('visit:' + id, 60); await save(id); }";
+  expect(await verdictsOf(code)).toEqual(['wrong visit:*']);
 });
 
 test('data that one DEL removes together with a lock is no lock', async () => {

@@ -35,7 +35,8 @@ export function checkContendedAcquire(given: LockContext): void {
   else if (awaitsImpossibleRefusal(lock)) report(describeMissingNx(lock));
   else {
     const broken = findBrokenReplyTest(lock);
-    if (broken) report(isPlainSet(lock) ? describeMissingNx(lock) : broken);
+    const runs = { usual: lock.baselineTrace, faulted: lock.contended.trace };
+    if (broken) report(isPlainSet(lock) ? describeMissingNx(lock) : broken, runs);
     else checkRefusedRequest(lock);
   }
 }

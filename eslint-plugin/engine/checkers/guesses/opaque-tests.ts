@@ -12,9 +12,12 @@ export const listOpaqueTests = ({ reply, eventIndex }: Command, trace: Trace): B
   reply?.kind === 'reply' ? listTestsOf(reply, trace).filter((test) => test.eventIndex > eventIndex) : [];
 
 /** The acquire, if the program handles its reply in a way that the run has guessed at, as by waiting until other code wakes it. */
-export function findOpaqueHandling({ lock }: Runs): Command | undefined {
-  const { baselineTrace, keyState } = lock;
-  const { trace, replyEscapes } = runContended(lock);
+export function findOpaqueHandling({ lock, usual: baselineTrace, faulted }: Runs): Command | undefined {
+  const { keyState } = lock;
+  const contended = runContended(lock);
+  const { replyEscapes } = contended;
+  // A checker may have entered the function that tests the reply, and then only its own runs show that test.
+  const trace = baselineTrace === lock.baselineTrace ? contended.trace : faulted;
   const isTested = [baselineTrace, trace].some((run) => {
     const attempt = run.commands[keyState.acquire.number];
     return !!attempt && listOpaqueTests(attempt, run).length > 0;

@@ -114,9 +114,11 @@ const newCollection =
   };
 
 /** Converts an id with letters, such as a UUID, and a reply, which becomes a constant if all its variants convert alike. */
-const toNumber: Global = ([value], { scope }) => {
+const toNumber: Global = ([value], { scope, site }) => {
   const known = value && scope.run.refine(value);
-  if (known?.kind === 'fresh' && known.isText && !known.guess) return constant(NaN);
+  // A test of a lock's age stays open. It also holds for a free key, which another request may take before the DEL.
+  const isCompared = site.parent?.type === 'BinaryExpression';
+  if (known?.kind === 'fresh' && known.isText && !known.guess && !isCompared) return constant(NaN);
   if (known?.kind !== 'reply') return undefined;
   const [first, ...others] = new Set(known.variants.map(Number));
   return others.length === 0 ? constant(first) : known;
