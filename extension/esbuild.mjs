@@ -23,6 +23,7 @@ const { metafile } = await build({
   outdir: 'dist',
   bundle: true,
   minify: true,
+  charset: 'utf8', // an escape takes twice the bytes of a Chinese character
   legalComments: 'none', // NOTICES.txt has the licences in full
   platform: 'node',
   target: 'node20',

@@ -43,7 +43,7 @@ function load(files: Files): Program {
 
 /** A outlives its key, and B acquires it. Tells whether B still has the key once A has ended, and whether B's own release works. */
 async function race({ harvest }: Program, key: string) {
-  let endB = () => {};
+  let endB: () => void = vi.fn();
   let b = Promise.resolve(false);
   await harvest('north', async () => {
     await redis.del(key);
@@ -80,7 +80,7 @@ test.each(listStores().map((store) => [nameOf(store), store] as const))('%s', as
   expect(fixed.files['store.ts']).not.toContain('lockproof: optional');
   changed.set(name.replaceAll(/\W+/g, '-'), { before: files, after: fixed.files });
 
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const warn = vi.spyOn(console, 'warn').mockReturnValue();
   onTestFinished(() => {
     warn.mockRestore();
   });

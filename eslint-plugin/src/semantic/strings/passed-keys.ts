@@ -81,7 +81,7 @@ export function areDifferentKeys(one: KeyParameter | string, other: KeyParameter
 
 /** @param calls a command, and the calls that lead to it */
 function listKeysOfCommand([site, ...calls]: readonly Node[]): PassedKey[] {
-  const [key] = (site && findFile(site) && commandAt(site)?.keys) || [];
+  const key = site && findFile(site) && commandAt(site)?.keys[0];
   return (key && trySearch(() => listPassedKeys(key, calls.filter(isInvocation)))) ?? [];
 }
 

@@ -173,13 +173,9 @@ function ignoresValue({ node: { parent } }: Flow): boolean {
 
 /** A function that also releases the lock is its request, even if it has a name such as `purge`. */
 function acquiresInWrapper({ acquire, releases }: FileLock): boolean {
-  const fn = acquire?.keyNode && senderOf(acquire.keyNode);
-  return (
-    !!fn &&
-    !!acquire.keyNode &&
-    isWrapper(fn, acquire.keyNode) &&
-    !releases.some(({ call }) => contains(fn, call))
-  );
+  const key = acquire?.keyNode;
+  const fn = key && senderOf(key);
+  return !!fn && isWrapper(fn, key) && !releases.some(({ call }) => contains(fn, call));
 }
 
 /** A lock library stores a token of its own, and depends only on whether the key exists. */

@@ -116,7 +116,7 @@ export function matchWrapperFamily(
   }
   for (const [fn, call] of signatures) {
     const declaration =
-      (takesToken(fn, call) && declarationOfSignature(fn)) || decline('wrapperOutOfReach', call);
+      (takesToken(fn, call) ? declarationOfSignature(fn) : null) ?? decline('wrapperOutOfReach', call);
     relatives.push({ kind: 'declares', fn, declaration, ...placeToken(fn, call) });
   }
   // The copy for one key takes no list, which a forwarder may pass, and which the type of a property would demand.
