@@ -116,10 +116,6 @@ export const catalog = {
     notShown: { en: 'cannot tell', zh: '无法判断' },
     notApplicable: { en: 'does not apply without the acquire', zh: '没有加锁操作，不适用' },
   },
-  withPlace: message({
-    en: (reason: string, place: string) => `${reason} (${place})`,
-    zh: (reason, place) => `${reason}（${place}）`,
-  }),
   next: {
     fix: { en: '--fix fixes it', zh: '--fix 可以自动修复' },
     offer: message({

@@ -57,5 +57,5 @@ export const describeDoubt = (lock: Lock, run: Run): string =>
 
 export function explainDoubt(lock: Lock, { model, analyzer, texts: { check } }: Run): string {
   const { reason, place } = model.explainUndecided(lock, analyzer.setup.language);
-  return check.sentence(place ? check.withPlace(reason, formatPosition(place)) : reason);
+  return check.sentence(place ? check.withNote(reason, formatPosition(place)) : reason);
 }
