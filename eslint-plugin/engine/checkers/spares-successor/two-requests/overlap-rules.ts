@@ -16,6 +16,7 @@ import {
   isLoop,
   isResultDiscarded,
   lastName,
+  type Node,
 } from '../../../syntax.js';
 import type { KeyContext } from '../../context.js';
 import { isSweep } from '../../protection/inconsequential-loss.js';
@@ -115,7 +116,9 @@ function keyOfEachAcquire(run: ForcedOverlap): Caveat | 'overlaps' | null {
   // An object whose `release()` takes no key holds one lock at a time.
   const last = outcome.trace.plan.steps.at(-1);
   const remembersKey = !!last && 'entry' in last && last.entry.parameters.length === 0;
-  const withOwnObject = sharesOnlySlot && remembersKey && !isSharedObject(run) && assumeOwnObject(run);
+  // A protected method gets its key from the object's own methods, whose runs show whether callers choose it.
+  const mayServeOne = remembersKey && (sharesOnlySlot || isHiddenMethod(call.fn));
+  const withOwnObject = mayServeOne && !isSharedObject(run) && assumeOwnObject(run);
   if (withOwnObject) return withOwnObject;
   if (acquiresTwice(lock, repeats.step)) return 'singleHolder';
   // `start` and `stop` may manage the life of a process, which then needs only one slot.
@@ -185,6 +188,9 @@ function isSharedObject({ call: { self, fn } }: ForcedOverlap): boolean {
   if (owner) return hasSingletonDecorator(owner);
   return !!fn && (fn.parent.type === 'ReturnStatement' || isFunction(fn.parent));
 }
+
+const isHiddenMethod = (fn: Node | null): boolean =>
+  !!fn?.parent && 'accessibility' in fn.parent && (fn.parent.accessibility ?? 'public') !== 'public';
 
 /** True if B's key comes from an argument of the repeated call. */
 function isKeyPassed({ call, outcome: { keyOfB, trace } }: ForcedOverlap): boolean {
