@@ -233,7 +233,7 @@ function onlyInspects(read: Node): boolean {
       !['AssignmentExpression', 'UpdateExpression'].includes(parent.parent.type)
     );
   return (
-    ['SpreadElement', 'TemplateLiteral', 'UnaryExpression'].includes(parent?.type ?? '') ||
+    ['ForOfStatement', 'SpreadElement', 'TemplateLiteral', 'UnaryExpression'].includes(parent?.type ?? '') ||
     (parent?.type === 'CallExpression' && isSentAsKeys(parent)) ||
     !!logCallAround(read)
   );
