@@ -23,11 +23,19 @@ function swap(at: Node, first: Range, second: Range): DraftEdit[] {
 
 function swapStatements(release: Node, commit: Node): DraftEdit[] | null {
   const [first, second] = [statementOf(release), statementOf(commit)];
-  if (first?.type !== 'ExpressionStatement' || second?.type !== first.type || nextStatement(first) !== second)
-    return null;
   // A `withLock` call contains the work too.
-  return callbackOf(release) ? null : swap(first, first.range, second.range);
+  if (first?.type !== 'ExpressionStatement' || second?.type !== first.type || callbackOf(release))
+    return null;
+  const next = nextStatement(first);
+  const last = next && setsFlag(next) ? next : first;
+  return nextStatement(last) === second ? swap(first, [first.range[0], last.range[1]], second.range) : null;
 }
+
+/** Matches the `isReleased = true` that keeps a `catch` from releasing again. It moves with its release. */
+const setsFlag = (statement: Node): boolean =>
+  statement.type === 'ExpressionStatement' &&
+  statement.expression.type === 'AssignmentExpression' &&
+  statement.expression.right.type === 'Literal';
 
 function callbackOf(call: Node): TSESTree.ArrowFunctionExpression | null {
   const last = call.type === 'CallExpression' ? call.arguments.at(-1) : null;
