@@ -1,4 +1,5 @@
 /** Finds the keys on the explored paths and classifies each with the evidence table. */
+import { entryOf, hasSameCalls } from '../explore/call-stack.js';
 import { deletesOnlyOtherKeys } from '../lock/cache-deletes.js';
 import { annotationOf, matchesSetting } from '../explore/candidates.js';
 import { comparesToken, creationKind } from '../explore/commands.js';
@@ -60,7 +61,7 @@ export function classifyKeys(
     [
       ...keys,
       ...keys.flatMap(failurePaths).flatMap(keysOn),
-      ...[...paths.pairs()].flatMap(keysOn).filter((key) => !isOfCache(key, [key])),
+      ...[...paths.pairs()].flatMap(keysOn).filter((key) => !isOfCache(key, [key]) && !isOfRepeatedCall(key)),
     ],
     assumedLocks,
   );
@@ -71,6 +72,13 @@ export function classifyKeys(
     ...classifyAcquireOnly(context, keys, paired, confirmedPatterns(releaseOnly)),
   ];
 }
+
+/** True for a key that a pair's second call takes as the first has taken its own. That call's own runs, failures included, classify it. */
+const isOfRepeatedCall = ({ baselineTrace: { server }, keyState: { acquire } }: KeyOnPath): boolean =>
+  server.acquired.some(
+    ({ acquire: first }) =>
+      first.number < acquire.number && entryOf(first) !== entryOf(acquire) && hasSameCalls(first, acquire),
+  );
 
 /** True if the only use of a key is a delete that never gets it from a caller. @param acquired the keys that the file acquires */
 function isOfCache({ keyState, uses, baselineTrace }: KeyOnPath, acquired: readonly KeyOnPath[]): boolean {

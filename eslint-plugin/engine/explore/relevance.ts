@@ -34,6 +34,7 @@ import { callKeyBuilder } from './key-builders.js';
 import { isLockCandidate } from './path.js';
 import type { Plan } from './plan.js';
 import { isConstant } from './prescan/constant-exports.js';
+import type { Prescan } from './prescan/index.js';
 import { mayBuildKey, mayFeedKey } from './prescan/key-builders.js';
 import { passesGlobFor, sendsScan } from './prescan/purges.js';
 import { scanOf } from './prescan/scanned-files.js';
@@ -117,7 +118,7 @@ export class GuidedEnvironment extends Environment implements Externals {
     return scanOf(scope.activation.module).lockFunctions.has(node);
   }
 
-  /** In other files, only functions that lead to Redis or build a key or token are entered. */
+  /** In other files, only functions that lead to Redis, build a key or token, or stop a renewal are entered. */
   shouldEnter(fn: Function, caller: Scope, site: Node, args: readonly Value[] = []): boolean {
     const { module } = fn.scope.activation;
     const { tag, program, path, files } = module;
@@ -140,6 +141,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
       scan.holders.some((name) => constructedIn(fn.node).has(name)) ||
       this.wrapsRelevantCode(fn) ||
+      mayStopRenewal(fn, scan) ||
       this.mayTimeOutWork(outermostFunction(fn.node) ?? fn.node) ||
       // A stream's `end` listener may send the deletes that its function has queued.
       this.mayPurgeLock(outermostFunction(fn.node) ?? fn.node)
@@ -299,3 +301,7 @@ export const isCheckedInOwnFile = (fn: Node | null, module: Module): boolean =>
 const isDistantSection = (fn: Node, module: Module, caller: Scope): boolean =>
   isForeignSection(fn, module) &&
   callStack(caller).some((call) => call.module !== module && isForeignSection(call.fn, call.module));
+
+/** True while an interval runs, for a function beside lock code that clears one, such as a helper's `stopRenewal()`. */
+const mayStopRenewal = ({ node, scope }: Function, { lockFunctions }: Prescan): boolean =>
+  scope.run.activeIntervals.size > 0 && lockFunctions.size > 0 && identifiersIn(node).has('clearInterval');

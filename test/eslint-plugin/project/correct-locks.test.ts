@@ -178,3 +178,76 @@ test('a token that one line makes for several locks is one defect', async () => 
   );
   expect(defects.map((defect) => defect.locks.map(({ id }) => id))).toEqual([['lock:north', 'lock:south']]);
 });
+
+describe('a helper that stops its renewal in a function of its own', () => {
+  // In a small module that makes tokens, every function is entered.
+  const OTHER_CODE = `export const NOTICE = '${'x'.repeat(4000)}';`;
+  const files = (stop: string) => ({
+    'mutex.js': `${CLIENT} ${OTHER_CODE}
+      const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 8000) end return 0";
+      export async function acquire(key, onLost) {
+        const token = crypto.randomUUID(), state = {};
+        if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return null;
+        const tidy = () => { if (state.timer) ${stop}; state.timer = null; };
+        state.timer = setInterval(async () => { if (!(await redis.eval(RENEW, 1, key, token))) { tidy(); onLost(); } }, 2000);
+        return async () => { tidy(); if (!(await ${EVAL})) console.warn('lost'); };
+      }`,
+    'ferry.js': `import { acquire } from './mutex.js';
+      export async function cross(id) {
+        const lost = new AbortController();
+        const release = await acquire('lock:ferry:' + id, () => lost.abort());
+        if (!release) return;
+        try { await sail(id, lost.signal); } finally { await release(); }
+      }`,
+  });
+
+  test.each([
+    ['pass', 'clearInterval(state.timer)'],
+    ['undecided', 'schedule.drop(state.timer)'],
+  ])('%s: %s', async (expected, stop) => {
+    expect(await judge(files(stop))).toBe(expected);
+  });
+});
+
+describe("a store's SET with an optional TTL", () => {
+  const files = (parameter: string, passed: string) => ({
+    'store.js': `${CLIENT} export async function setNx(key, value, ${parameter}) {
+      if (${parameter}) return (await redis.set(key, value, 'EX', ${parameter}, 'NX')) === 'OK';
+      return (await redis.set(key, value, 'NX')) === 'OK';
+    }`,
+    'ferry.js': `${CLIENT} import { setNx } from './store.js';
+      export async function cross(id, limit) {
+        const key = 'lock:ferry:' + id, token = crypto.randomUUID();
+        if (!(await setNx(key, token${passed}))) return;
+        try { await sail(); } finally { if (!(await ${EVAL})) console.warn('lost'); }
+      }`,
+  });
+
+  test.each([
+    ['pass', 'ttl', ', limit'],
+    ['pass', 'expirySeconds', ', limit'],
+    ['missingExpiry', 'ttl', ''],
+    ['missingExpiry', 'ttl', ', 0'],
+  ])('%s: %s gets "%s"', async (expected, parameter, passed) => {
+    expect(await judge(files(parameter, passed))).toBe(expected);
+  });
+});
+
+test('a marker against duplicates stays one if its key is made from a record', async () => {
+  const inbox = `${CLIENT} import { createHash } from 'node:crypto'; import { db, ids } from 'harbour';
+    const digest = (text) => createHash('sha256').update(text).digest('hex');
+    export class Inbox {
+      async #record({ port, hash }) {
+        const key = 'gate:' + port.id + ':' + hash, { name } = ids.generate();
+        if ((await redis.set(key, name, 'EX', 60, 'NX')) !== 'OK') return { duplicateOf: await redis.get(key) };
+        try { await db.letter.create({ name }); } catch (error) { await redis.del(key); return { error }; }
+        await redis.set(key, name, 'EX', 86400);
+        return { name };
+      }
+      async receive(input) {
+        const port = await this.db.port.findFirst({ where: { slug: input.slug } });
+        return this.#record({ port, hash: digest(digest(input.body) + ' letter') });
+      }
+    }`;
+  expect(await judge({ 'inbox.js': inbox })).toBe('');
+});

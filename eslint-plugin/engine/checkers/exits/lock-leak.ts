@@ -39,8 +39,8 @@ export const describeEarlyExit = (site: Node, faultTrace: Trace, section: Sectio
   excludesOthers(section) ? describeOrder(section, { defect: 'leavesLocked', site, faultTrace }) : undefined;
 
 /**
- * The finding for a request that releases only if its work fails. A marker against duplicates does that too, but nobody waits for a
- * marker. A key that is renewed may be meant to stay for the life of its process.
+ * The finding for a request that releases its lock if the work fails, but not if it succeeds. It is reported only if other requests
+ * wait for the key and nothing renews it, because a marker against duplicates and a leader both keep their key on purpose.
  * @param failed the same request on the path that releases
  */
 export function describeKeptOnSuccess(kept: Section, failed: Section): Report | undefined {

@@ -46,7 +46,8 @@ export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: 
   if (hasProcessId && hasOneKey && resigns && kept?.path.baselineTrace.run.activeIntervals.size) return true;
   const ownRenewals = renewals.filter(({ command }) => shareFunction(command, acquire));
   // The owner of a hold may come back to extend it too, but not from a timer.
-  return isKeptAlive || ownRenewals.some((use) => hasProcessId || hasOneKey || isSentByTimer(use.command));
+  const isOfProcess = hasProcessId || (hasOneKey && !dependsOnResult(key));
+  return isKeptAlive || ownRenewals.some((use) => isOfProcess || isSentByTimer(use.command));
 }
 
 const isSentByTimer = (command: Command): boolean =>
