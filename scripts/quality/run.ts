@@ -2,7 +2,7 @@
  * Runs Lockproof on whole checkouts of public repositories, and prints the figures of docs/quality.md.
  *
  *   --measure NAME       accuracy (the default), well-kept, fixes, mutants or differential
- *   --sets NAME,NAME     use these JS/TS sets of sample.ts instead of each language's sample
+ *   --sets NAME,NAME     use these JS/TS sets of sample.ts, or well-kept, instead of each language's sample
  *   --languages go,java  measure only the samples of these languages
  *   --only TEXT          measure only the repositories with this text in their names
  *   --checkouts DIR      keep the checkouts here, as LANGUAGE/OWNER+NAME, and reuse what is there
@@ -69,22 +69,17 @@ function choose<Table extends object>(what: string, name: string, table: Table):
   throw new Error(`Unknown ${what} "${name}". Choose from ${Object.keys(table).join(', ')}.`);
 }
 
+const ALL_SETS = { ...SETS, 'well-kept': () => readLabels('well-kept') };
+const sets = options.measure === 'well-kept' ? 'well-kept' : options.sets;
+
 function selectGroups(): Group[] {
   const isSelected = ({ name }: Repository): boolean => name.includes(options.only);
-  if (options.measure === 'well-kept')
-    return [
-      {
-        title: 'well-kept',
-        language: 'javascript',
-        repositories: readLabels('well-kept').filter(isSelected),
-      },
-    ];
   const sizes = options.checks ? WIDER_SET_SIZES : SAMPLE_SIZES;
-  const groups: Group[] = options.sets
-    ? options.sets.split(',').map((title) => ({
+  const groups: Group[] = sets
+    ? sets.split(',').map((title) => ({
         title,
         language: 'javascript',
-        repositories: SETS[choose('set', title, SETS)](),
+        repositories: ALL_SETS[choose('set', title, ALL_SETS)](),
       }))
     : options.languages.split(',').map((title) => {
         const language = choose('language', title, SAMPLE_SIZES);
@@ -97,7 +92,7 @@ function selectGroups(): Group[] {
 }
 
 /** A well-kept project may also be in a language's sample, at another commit. */
-const folderOf = (language: Language): string => (options.measure === 'well-kept' ? 'well-kept' : language);
+const folderOf = (language: Language): string => (sets === 'well-kept' ? sets : language);
 
 const checkoutOf = (repository: Repository, language: Language): string =>
   checkOut(repository, join(options.checkouts, folderOf(language)));
