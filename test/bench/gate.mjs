@@ -6,7 +6,7 @@ import { median } from '../../scripts/median.mjs';
 import { LIMIT, measured, ruleRatio } from './measure.mjs';
 
 const CORPUS = ['@redis/client', 'ioredis', 'eslint/lib'];
-const ROUNDS = 3;
+const ROUNDS = 5;
 
 const folders = CORPUS.map((name) => join(import.meta.dirname, '../../node_modules', name));
 const rounds = [];

@@ -64,7 +64,10 @@ const COMPARED_THEN_DELETED =
 /** Both patterns above need one, so most files are searched once instead of twice. */
 const DELETE = /\.(?:del|unlink)\(/;
 
-const LOCK_OR_LIBRARY = new RegExp(`${LOCK.source}|${LIBRARY_NAMES}`);
+/** Each alternative slows the search of every file, so this leaves out the libraries that have a lock word in their name. */
+const LOCK_OR_LIBRARY = new RegExp(
+  [LOCK.source, ...LIBRARY_NAMES.split('|').filter((name) => !LOCK.test(name))].join('|'),
+);
 
 const mayAcquire = (text: string): boolean =>
   LOCK_OR_LIBRARY.test(text) ||
@@ -135,4 +138,5 @@ export const namesIn = (settings: {
 }): string[] => [...settings.clients, ...settings.wrappers.map(({ name }) => name.split('.').at(-1) ?? name)];
 
 /** True if the text may declare a lock by a `lockproof: lock` comment. */
-export const hasAnnotation = (text: string): boolean => /lockproof:\s*lock/.test(text);
+export const hasAnnotation = (text: string): boolean =>
+  text.includes('lockproof:') && /lockproof:\s*lock/.test(text);

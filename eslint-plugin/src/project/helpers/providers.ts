@@ -38,8 +38,9 @@ interface Caller {
 /** True if a file may call a helper or a library that it imports or receives. */
 export function mayCallHelper(model: Model, caller: Caller): boolean {
   if (model.helpers.isUsedIn(caller.text, caller.imports)) return true;
-  const methods = listLockMethods(caller.text);
-  if (listReceivedHelpers(model, caller, methods).length > 0) return true;
+  const named = readLockMethods(caller.text);
+  if (listReceivedHelpers(model, caller, named).length > 0) return true;
+  const methods = named.called;
   return (
     methods.length > 0 &&
     (model.helpers.leadsToAcquire(caller.imports) ||
@@ -73,10 +74,10 @@ export function helpersReceivedBy(model: Model, file: SourceFile | null): readon
 function listReceivedHelpers(
   model: Model,
   { path, text, imports }: Caller,
-  lockMethods = listLockMethods(text),
+  { called, delegated } = readLockMethods(text),
 ): Helper[] {
   const calls = readCallText(text);
-  const methods = new Set([...lockMethods, ...listPairedCalls(text, calls), ...listDelegatedCalls(text)]);
+  const methods = new Set([...called, ...listPairedCalls(text, calls), ...delegated]);
   const helpers = [
     ...listFlagHelpers(model, calls, imports),
     ...model.helpers.calledIn(text, imports),
@@ -108,11 +109,14 @@ const ownerOf = ({ name, holder }: Helper): string | null => (name === holder ? 
 /** Every file is searched, so this pattern starts with a literal and looks behind only after a match. */
 const LOCK_METHOD_CALL = new RegExp(String.raw`(?:ock|acquire)(?=${OPEN_CALL}(?!\)))(?<=\.(\w+))`, 'g');
 
+/** Both lists need one of two words, so most files are searched once instead of twice. */
+const readLockMethods = (text: string): Record<'called' | 'delegated', string[]> =>
+  /ock|cquire/.test(text)
+    ? { called: listLockMethods(text), delegated: listDelegatedCalls(text) }
+    : { called: [], delegated: [] };
+
 const listLockMethods = (text: string): string[] =>
-  Array.from(
-    text.search(LOCK_METHOD_CALL) < 0 ? [] : text.matchAll(LOCK_METHOD_CALL),
-    ([, name = '']) => name,
-  ).filter(isLockMethod);
+  Array.from(text.matchAll(LOCK_METHOD_CALL), ([, name = '']) => name).filter(isLockMethod);
 
 export const isLockMethod = (name: string): boolean => isWrapperAcquireName(name) || isLockFunctionName(name);
 
