@@ -83,7 +83,8 @@ function isListener({ callee }: CallExpression): boolean {
   return !!collection && isCollection(collection, PROJECT);
 }
 
-const LOCAL_GLOBALS = /^(?:(?:set|clear)Timeout|Date\.now|Promise\.resolve)$/;
+/** The calls among their arguments are judged by themselves. */
+const LOCAL_GLOBALS = /^(?:(?:set|clear)Timeout|Boolean|Number|String|Date\.now|Math\.\w+|Promise\.resolve)$/;
 
 /** True if a function, and those that it calls, use nothing but collections, timers and logs. */
 function staysInProcess(start: FunctionNode): boolean {
