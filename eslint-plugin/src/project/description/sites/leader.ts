@@ -4,6 +4,7 @@ import { functionOf, isCallOf } from '../../../semantic/syntax/ast.js';
 import { isPresenceAt, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
+import { asEmptyValue, listIdleValues } from './idle-values.js';
 import { holdsOnEveryPath, listAcquiring, type Site } from './index.js';
 import { isSharedState } from './shared-state.js';
 
@@ -16,8 +17,19 @@ const findRaisedFlag = (node: Node): Node | null =>
     ? node.left
     : null;
 
+/** The `since` of `since = Date.now()`, if that is null without the lock. A timer's handle is none, because clearing it stops nothing. */
+const findFilledState = (node: Node): Node | null =>
+  node.type === 'AssignmentExpression' &&
+  node.operator === '=' &&
+  !asEmptyValue(node.right) &&
+  !isCallOf(node.right, ['setInterval', 'setTimeout']) &&
+  isSharedState(node.left) &&
+  listIdleValues(node.left).includes('null')
+    ? node.left
+    : null;
+
 /** The flags that record the success of an acquire: in its own function, or in one that this calls after a success. */
-export function listFlagsSetBy(acquire: CallExpression): Node[] {
+export function listFlagsSetBy(acquire: CallExpression, findFlag = findRaisedFlag): Node[] {
   const outcomes = testsOf(acquire).flatMap(({ node, isPositive }) => (isPositive ? node : []));
   return nodesIn(functionOf(acquire) ?? acquire).flatMap((node) => {
     if (node.type === 'AssignmentExpression' && outcomes.includes(node.right))
@@ -25,12 +37,18 @@ export function listFlagsSetBy(acquire: CallExpression): Node[] {
     const mayRecord = node.type === 'AssignmentExpression' || node.type === 'CallExpression';
     if (!mayRecord || outcomeAt(node, acquire) !== true) return [];
     const called = node.type === 'CallExpression' ? targetOf(node.callee) : null;
-    return (called ? nodesIn(called) : [node]).flatMap((one) => findRaisedFlag(one) ?? []);
+    return (called ? nodesIn(called) : [node]).flatMap((one) => findFlag(one) ?? []);
   });
 }
 
 export const listLeaderFlags = (all: readonly Site[]): Node[] =>
   listAcquiring(all).flatMap(({ call }) => listFlagsSetBy(call));
+
+/** The state that a leader without a flag fills when it wins, and tests before this command. */
+export const listGuardingStates = (site: Site, all: readonly Site[]): Node[] =>
+  listAcquiring(all)
+    .flatMap(({ call }) => listFlagsSetBy(call, findFilledState))
+    .filter((state) => isUnderFlag(site, state));
 
 /** True if every way to a command tests this flag. */
 export const isUnderFlag = (site: Site, flag: Node): boolean =>

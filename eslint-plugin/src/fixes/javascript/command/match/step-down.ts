@@ -13,7 +13,11 @@ import {
   type EmptyValue,
 } from '../../../../project/description/sites/idle-values.js';
 import { withCallers, type Site } from '../../../../project/description/sites/index.js';
-import { isUnderFlag, listLeaderFlags } from '../../../../project/description/sites/leader.js';
+import {
+  isUnderFlag,
+  listGuardingStates,
+  listLeaderFlags,
+} from '../../../../project/description/sites/leader.js';
 import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
 import { functionOf } from '../../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
@@ -43,7 +47,9 @@ export interface StepDown {
 export function matchStepDown(renewal: Site, all: readonly Site[]): StepDown | null {
   const { call } = renewal;
   const fn = functionOf(call);
-  const flags = listLeaderFlags(all).filter((flag) => namesSameAt(flag, call));
+  const raised = listLeaderFlags(all);
+  const states = raised.length > 0 || !renewal.use.isOfLeader ? raised : listGuardingStates(renewal, all);
+  const flags = states.filter((flag) => namesSameAt(flag, call));
   if (!fn || !isDropped(call) || flags.length === 0) return null;
   const leaves = upToExit(statementsAfter(call)).some(
     (statement) => statement.type !== 'ReturnStatement' && !isLogStatement(statement),
