@@ -302,6 +302,10 @@ const isDistantSection = (fn: Node, module: Module, caller: Scope): boolean =>
   isForeignSection(fn, module) &&
   callStack(caller).some((call) => call.module !== module && isForeignSection(call.fn, call.module));
 
-/** True while an interval runs, for a function beside lock code that clears one, such as a helper's `stopRenewal()`. */
-const mayStopRenewal = ({ node, scope }: Function, { lockFunctions }: Prescan): boolean =>
-  scope.run.activeIntervals.size > 0 && lockFunctions.size > 0 && identifiersIn(node).has('clearInterval');
+/** True while an interval runs, for a function beside lock code that clears one, such as a helper's `stopRenewal`, or a closure over that. */
+const mayStopRenewal = (fn: Function, { lockFunctions }: Prescan): boolean =>
+  fn.scope.run.activeIntervals.size > 0 &&
+  lockFunctions.size > 0 &&
+  [fn, ...listCaptured(fn)].some(
+    (value) => value.kind === 'function' && identifiersIn(value.node).has('clearInterval'),
+  );

@@ -182,13 +182,14 @@ test('a token that one line makes for several locks is one defect', async () => 
 describe('a helper that stops its renewal in a function of its own', () => {
   // In a small module that makes tokens, every function is entered.
   const OTHER_CODE = `export const NOTICE = '${'x'.repeat(4000)}';`;
-  const files = (stop: string) => ({
+  const files = (stop: string, exit = '') => ({
     'mutex.js': `${CLIENT} ${OTHER_CODE}
       const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 8000) end return 0";
       export async function acquire(key, onLost) {
         const token = crypto.randomUUID(), state = {};
         if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return null;
-        const tidy = () => { if (state.timer) ${stop}; state.timer = null; };
+        const tidy = () => { if (state.timer) ${stop}; state.timer = null; clearTimeout(state.limit); };
+        state.limit = setTimeout(() => { console.warn('held too long', token); tidy(); }, 60_000);
         state.timer = setInterval(async () => { if (!(await redis.eval(RENEW, 1, key, token))) { tidy(); onLost(); } }, 2000);
         return async () => { tidy(); if (!(await ${EVAL})) console.warn('lost'); };
       }`,
@@ -197,6 +198,7 @@ describe('a helper that stops its renewal in a function of its own', () => {
         const lost = new AbortController();
         const release = await acquire('lock:ferry:' + id, () => lost.abort());
         if (!release) return;
+        ${exit}
         try { await sail(id, lost.signal); } finally { await release(); }
       }`,
   });
@@ -206,6 +208,11 @@ describe('a helper that stops its renewal in a function of its own', () => {
     ['undecided', 'schedule.drop(state.timer)'],
   ])('%s: %s', async (expected, stop) => {
     expect(await judge(files(stop))).toBe(expected);
+  });
+
+  test('a timer that calls this function does not excuse a leak', async () => {
+    const leaking = files('clearInterval(state.timer)', 'if (await isCancelled(id)) return;');
+    expect(await judge(leaking)).toContain('leavesLocked');
   });
 });
 
