@@ -173,3 +173,20 @@ test("the callback of a library's critical section runs once", () => {
     'delete',
   ]);
 });
+
+test('paths that differ only in their work share the run of a refused request', () => {
+  const main = inFunction(`
+    if (!(await redis.set(key, token, 'PX', ms, 'NX'))) return;
+    if (await isPacked()) { await send(); await redis.del(key); } else { await pack(); await redis.del(key); }`);
+  const refused: unknown[] = [];
+  const { findings } = analyzeFiles(
+    { main },
+    {
+      onRun({ plan }) {
+        if (plan.interleaving?.when === 'alreadyHeld') refused.push(plan);
+      },
+    },
+  );
+  expect(findings.filter(({ defect }) => defect === 'blindDelete')).toHaveLength(2);
+  expect(refused).toHaveLength(1);
+});

@@ -1,7 +1,10 @@
 /** Tells a script's acquire from its other writes. */
 import { creationKind, readsKey } from '../explore/commands.js';
+import type { AnalysisContext } from '../explore/trace.js';
 import { runContended } from '../lock/contended-run.js';
 import type { KeyOnPath } from '../lock/key-on-path.js';
+import { once } from '../memoize.js';
+import type { KeyState } from '../models/redis/server.js';
 
 export const isOtherWriteOfScript = (key: KeyOnPath): boolean => isWaiterNote(key) || updatesExistingKey(key);
 
@@ -9,11 +12,29 @@ export const isOtherWriteOfScript = (key: KeyOnPath): boolean => isWaiterNote(ke
  * True if a script changes a key that has to exist already, as when an owner marks its lock as done. A run that starts there only guesses
  * what the key holds, so the write looks like its creation.
  */
-function updatesExistingKey({ keyState, replay }: KeyOnPath): boolean {
-  const { acquire, key, symbolicKey } = keyState;
-  if (creationKind(keyState) !== 'write' || !readsKey(acquire, keyState)) return false;
-  const { server } = replay({ absent: { at: acquire.number, key } });
-  return !server.acquired.some(
+function updatesExistingKey(path: KeyOnPath): boolean {
+  const { keyState, baselineTrace } = path;
+  if (creationKind(keyState) !== 'write' || !readsKey(keyState.acquire, keyState)) return false;
+  const [answers, id] = [answersIn(baselineTrace.context), identifyWrite(keyState)];
+  const answer = answers.get(id) ?? !createsMissingKey(path);
+  answers.set(id, answer);
+  return answer;
+}
+
+/** Many paths send one script in the same way, so one replay answers for all of them. */
+const answersIn = once<AnalysisContext, Map<string, boolean>>(() => new Map());
+
+/** The calls that lead to a script, its constant arguments, and the commands that it has run. */
+const identifyWrite = ({ acquire: { callStack, written, effects }, pattern }: KeyState): string =>
+  JSON.stringify([
+    pattern,
+    callStack.map(({ range }) => range),
+    written.map((arg) => arg.kind === 'constant' && arg.id),
+    effects.map(({ range }) => range),
+  ]);
+
+function createsMissingKey({ keyState: { acquire, key, symbolicKey }, replay }: KeyOnPath): boolean {
+  return replay({ absent: { at: acquire.number, key } }).server.acquired.some(
     (other) => other.acquire.number === acquire.number && other.symbolicKey === symbolicKey,
   );
 }

@@ -28,13 +28,15 @@ export function startRun(
   return { module: new Module(run, context.path, context.program, context.files), environment, run };
 }
 
-/** Runs a plan, or returns the trace of an equal plan that has run before. */
+/** Runs a plan, unless an earlier run shows what it does. The budget is charged for each new plan, so reuse changes no result. */
 export function execute(context: AnalysisContext, plan: Plan): Trace {
   const start = originOf(plan.steps[0]);
   const own = context.runs.get(start) ?? [];
-  const cached = own.find((trace) => isSamePlan(trace.plan, plan));
+  const cached = own.find((trace) => isSameButForFlips(trace.plan, plan) && hasSameFlips(trace.plan, plan));
   if (cached) return cached;
-  const earlier = context.earlier.find((trace) => isSamePlan(trace.plan, plan, isSameEntry));
+  const earlier =
+    own.find((trace) => showsPlan(trace, plan)) ??
+    context.earlier.find((trace) => showsPlan(trace, plan, isSameEntry));
   const trace = earlier ? { ...earlier, context, plan } : runPlan(context, plan);
   context.budget.charge(trace.run.steps + trace.run.hiddenSteps);
   context.runs.set(start, [...own, trace]);
@@ -65,12 +67,22 @@ function isSameEntry(a: Step, b: Step | undefined): boolean {
   return a.entry.node === b.entry.node && a.entry.name === b.entry.name && a.entry.owner === b.entry.owner;
 }
 
-const isSamePlan = (a: Plan, b: Plan, isSame = isSameStep): boolean =>
+/** A flip changes nothing if the run never meets its branch, as a refused request meets no branch of the work. */
+const showsPlan = (trace: Trace, plan: Plan, isSame = isSameStep): boolean =>
+  isSameButForFlips(trace.plan, plan, isSame) &&
+  !listOtherFlips(trace.plan, plan).some((id) => trace.run.decided.has(id));
+
+/** The ids of the conditions that two plans decide differently. */
+const listOtherFlips = ({ branchOverrides: a }: Plan, { branchOverrides: b }: Plan): string[] =>
+  [...(a?.keys() ?? []), ...(b?.keys() ?? [])].filter((id) => a?.get(id) !== b?.get(id));
+
+const hasSameFlips = (a: Plan, b: Plan): boolean =>
+  a.branchOverrides?.size === b.branchOverrides?.size && listOtherFlips(a, b).length === 0;
+
+const isSameButForFlips = (a: Plan, b: Plan, isSame = isSameStep): boolean =>
   faultSignature(a) === faultSignature(b) &&
   a.steps.length === b.steps.length &&
   a.steps.every((step, index) => isSame(step, b.steps[index])) &&
-  a.branchOverrides?.size === b.branchOverrides?.size &&
-  [...(a.branchOverrides ?? [])].every(([id, value]) => b.branchOverrides?.get(id) === value) &&
   originOf(a.meanwhile?.step) === originOf(b.meanwhile?.step) &&
   a.meanwhile?.acquire === b.meanwhile?.acquire &&
   a.process === b.process &&

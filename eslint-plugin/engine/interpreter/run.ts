@@ -108,6 +108,8 @@ export class Run extends PathCondition {
   readonly scheduler: Scheduler;
   readonly events: TraceEvent[] = [];
   readonly branches: Branch[] = [];
+  /** The ids of the conditions that a plan could have overridden, also those of untraced code. */
+  readonly decided: Set<string> = new Set<string>();
   readonly guesses: Guess[] = [];
   /** The number of events when the run had spent its steps; null if it never did. */
   cutAt: number | null = null;
@@ -252,10 +254,9 @@ export class Run extends PathCondition {
   decide(value: Value, byDefault: boolean, site: Node | null = null): boolean {
     const settled = this.truthOf(value);
     if (settled !== null) return settled;
-    const override = this.steering.branchOverrides?.get(
-      this.secondRequest ? withoutMark(value.id) : value.id,
-    );
-    const taken = override ?? truthFromCompetitor(value) ?? byDefault;
+    const id = this.secondRequest ? withoutMark(value.id) : value.id;
+    this.decided.add(id);
+    const taken = this.steering.branchOverrides?.get(id) ?? truthFromCompetitor(value) ?? byDefault;
     const { loading, events } = this;
     this.branches.push({
       id: value.id,
