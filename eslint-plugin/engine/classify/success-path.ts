@@ -1,6 +1,7 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
-import { callStack, listSites } from '../explore/call-stack.js';
+import { callStack, commonCall, listSites } from '../explore/call-stack.js';
 import { flipBranch } from '../explore/plan.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite } from '../explore/sites.js';
 import { listChoices, type Choice } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
@@ -13,7 +14,7 @@ import { commandsWith } from '../lock/uses.js';
 import { workUnder } from '../lock/work.js';
 import { msOfTtl } from '../models/redis/commands.js';
 import type { Command } from '../models/redis/server.js';
-import { contains, functionName, isInFinally, type Node } from '../syntax.js';
+import { contains, functionName, isInFinally, nodesWithin, type Node } from '../syntax.js';
 import type { Facts } from './facts.js';
 
 const endsWithError = ({ stepResults }: Trace): boolean => stepResults.some(({ threw }) => threw);
@@ -24,7 +25,7 @@ export function isReleasedAfterWork(facts: Facts): boolean {
   if (baselineTrace.plan.failingCall) return false;
   const workIfKept = workOnKeepingPaths(facts);
   return commandsWith(mutations, 'delete').some((command) => {
-    if (!isOfHolder(command, facts)) return false;
+    if (!isOfHolder(command, facts) || handlesStepLimit(command, facts)) return false;
     const work = workUnder(keyState, baselineTrace, command);
     // A test of the key itself is an owner check, however weak.
     const testsKey = commandsWith(facts.uses, 'read').some(
@@ -40,6 +41,22 @@ export function isReleasedAfterWork(facts: Facts): boolean {
         ? listAwaited(work).some((site) => !listAwaited(kept).includes(site))
         : isDefaultPath && listAwaited(kept).length < listAwaited(work).length;
     return !endsWithError(baselineTrace) && workIfKept.every(isLeak);
+  });
+}
+
+/** The step limit ends long work with an error, so a release in a `catch` runs although the plan lets nothing fail. */
+const handlesStepLimit = (release: Command, { baselineTrace, keyState }: Facts): boolean =>
+  release.eventIndex >= (baselineTrace.run.cutAt ?? Infinity) &&
+  handlesFailure(release.callStack, keyState.acquire.callStack);
+
+/** True if only that error has led to a delete, and the request has no other call that a success could release with. */
+export function isDeletedOnlyAtStepLimit(facts: Facts): boolean {
+  const { keyState, mutations, baselineTrace } = facts;
+  return mutations.every(({ command }) => {
+    const request = handlesStepLimit(command, facts) && commonCall(keyState.acquire, command);
+    if (!request || !request.fn) return false;
+    const calls = nodesWithin(request.fn, scanOf(request.module).relevantCalls);
+    return calls.every((call) => baselineTrace.run.reachedCalls.has(call));
   });
 }
 
