@@ -2,8 +2,6 @@
  * Chooses the side of a branch whose condition is unknown. `Run.decide` applies, in this order: the plan's override, what the
  * competitor's value implies, and the default from this file, which heads for the plan's goal or else follows a typical request.
  */
-import { unitInName } from '../knowledge/durations.js';
-import { isDurationName } from '../knowledge/vocabulary.js';
 import {
   ancestorsOf,
   calledName,
@@ -82,7 +80,6 @@ export function defaultBranch(node: TSESTree.IfStatement, test: Value, scope: Sc
   if (
     returnsResult(node) ||
     isFound(node) ||
-    passesDurationOn(node, test) ||
     (alternate && endsWithThrow(alternate) && !endsWithThrow(consequent))
   )
     return true;
@@ -140,13 +137,6 @@ function isFound({ consequent }: TSESTree.IfStatement): boolean {
       items.includes(statement.expression.right.name),
   );
 }
-
-/** Matches `if (ttl) return client.set(key, value, 'EX', ttl)`, which is no guard clause. A typical caller passes its TTL. */
-const passesDurationOn = ({ test, consequent }: TSESTree.IfStatement, value: Value): boolean =>
-  test.type === 'Identifier' &&
-  (isDurationName(test.name) || !!unitInName(test.name)) &&
-  isArgument(value) &&
-  identifiersIn(consequent).has(test.name);
 
 /** A branch that only logs a warning handles an unusual case. */
 const onlyWarns = (consequent: Node): boolean =>

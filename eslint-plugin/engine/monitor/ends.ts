@@ -1,9 +1,10 @@
 /** It ends if its holder dies: after every command, a key that is held has a TTL which Redis accepts. */
+import { findPathWithTtl } from '../checkers/ends/optional-ttl.js';
 import type { Section } from '../checkers/section/section.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { isSameRequest } from '../explore/trace-queries.js';
 import { TTL_OPTIONS } from '../knowledge/commands.js';
-import { commandsOn } from '../lock/key-on-path.js';
+import { commandsOn, type KeyOnPath } from '../lock/key-on-path.js';
 import { hasEffect } from '../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import type { Command, Ttl } from '../models/redis/server.js';
@@ -21,9 +22,10 @@ export const heldKeyHasTtl: Invariant = ({ main, paths }) => {
 
 /** @param isMain false on a path that may have guessed an optional TTL to be missing */
 function findMissingTtl(path: Section, isMain: boolean): Violation | null {
-  const { baselineTrace, keyState } = path;
+  const judged = (isMain ? findPathWithTtl(path) : undefined) ?? path;
+  const { baselineTrace, keyState } = judged;
   const { acquire, key } = keyState;
-  const command = findCommandThatLeavesNoTtl(path);
+  const command = findCommandThatLeavesNoTtl(judged);
   const isOfAcquire = !keyState.expiry || (!!command && command.number < keyState.expiry.number);
   if (!command || (isOfAcquire && !isMain)) return null;
   const isCertain = !isOfAcquire && isSameRequest(command, acquire, baselineTrace);
@@ -37,7 +39,7 @@ function findMissingTtl(path: Section, isMain: boolean): Violation | null {
 }
 
 /** A script or a transaction counts as one command. A value that replaces the token for good, such as a result, ends the lock. */
-function findCommandThatLeavesNoTtl({ baselineTrace, keyState, uses }: Section): Command | undefined {
+function findCommandThatLeavesNoTtl({ baselineTrace, keyState, uses }: KeyOnPath): Command | undefined {
   const { acquire } = keyState;
   const isReleased = uses.some((use) => hasEffect(use, 'delete'));
   let [isHeld, expires] = [true, keyState.expiry === acquire];

@@ -11,6 +11,7 @@ import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { causes, causesOnB, type Command } from '../../models/redis/server.js';
 import { contains, lastName, type Node } from '../../syntax.js';
 import type { KeyContext } from '../context.js';
+import { findPathWithTtl } from './optional-ttl.js';
 
 export function checkExpiry(lock: KeyContext): void {
   const { keyState, uses, report, restOn, restOnInTable } = lock;
@@ -22,7 +23,7 @@ export function checkExpiry(lock: KeyContext): void {
   if (!expiry && mayCarryExpiry(keyState)) restOn('optionsNotRead');
   // A key that is never released may be meant to stay.
   const isMissing = !mayCarryExpiry(keyState) && uses.some((use) => hasEffect(use, 'delete'));
-  if (!(isLate || isMissing)) return;
+  if (!(isLate || isMissing) || findPathWithTtl(lock)) return;
   const site = blameSite(acquire, keyState.key);
   if (recoversStaleLock(lock)) restOnInTable('recoveredByNext');
   else if (!isMissing || !mayBeReapedByAge(lock))

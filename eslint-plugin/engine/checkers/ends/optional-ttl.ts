@@ -1,0 +1,35 @@
+/** Tells a missing TTL from a run's own choice that an unknown TTL is missing. */
+import { callStack } from '../../explore/call-stack.js';
+import { flipBranch } from '../../explore/plan.js';
+import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { keyOnPath, type KeyOnPath } from '../../lock/key-on-path.js';
+import { functionAround } from '../../syntax.js';
+
+const MAX_FLIPS = 3;
+
+/**
+ * For a path that has skipped `if (ttl > 0) return client.set(key, value, 'EX', ttl, 'NX')`, returns the path that takes it. A caller that
+ * passes no TTL decides that test, and so has no such path. Neither has `if (isUrgent)`, which does not test the TTL.
+ */
+export function findPathWithTtl({
+  baselineTrace,
+  keyState,
+  traces,
+  replay,
+}: KeyOnPath): KeyOnPath | undefined {
+  const { acquire, symbolicKey, expiry } = keyState;
+  if (expiry) return undefined;
+  const callers = new Set(callStack(acquire).map(({ fn }) => fn));
+  const tests = baselineTrace.run.branches.filter(
+    ({ site, eventIndex }) =>
+      eventIndex <= acquire.eventIndex && site && callers.has(functionAround(site) ?? null),
+  );
+  for (const test of tests.slice(-MAX_FLIPS).reverse()) {
+    const trace = replay(flipBranch(baselineTrace.plan, test));
+    const held = trace.server.acquired.find((each) => each.symbolicKey === symbolicKey);
+    if (!held?.ttl || held.expiry !== held.acquire) continue;
+    if (leavesOf(held.ttl.value).some((part) => part.kind === 'unknown' && derivesFrom(test.condition, part)))
+      return keyOnPath(trace, held, traces);
+  }
+  return undefined;
+}
