@@ -176,5 +176,13 @@ function* setField(
   const isFilled = member.static
     ? !member.value || (isWritten && isNullish(first) === true)
     : !member.value && !isWritten;
-  fields.set(name, isFilled ? unknown(`${target.id}.${name}`, 'field', { name, from: [target] }) : first);
+  // Earlier requests have advanced `static count = 0`.
+  const isCounter =
+    member.static &&
+    isWritten &&
+    first.kind === 'constant' &&
+    first.value === 0 &&
+    !scope.run.isInitial(name);
+  const origin = isFilled ? 'field' : isCounter && 'state';
+  fields.set(name, origin ? unknown(`${target.id}.${name}`, origin, { name, from: [target] }) : first);
 }

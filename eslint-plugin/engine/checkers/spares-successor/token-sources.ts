@@ -38,6 +38,7 @@ export function tokenSourcesOf({ key, token }: KeyState): TokenSources {
       // INCR returns each number once.
       if (leaf.kind === 'reply') return 'external';
       if (leaf.kind !== 'unknown') return 'same';
+      if (isPartOfHostName(leaf)) return 'host';
       // A host name suffices for a single key that only processes compete for.
       if (isProcessProperty(leaf)) return isPerRequest ? 'same' : 'external';
       if (leaf.origin === 'state' && isCounted(token)) return 'counter';
@@ -52,6 +53,11 @@ export function tokenSourcesOf({ key, token }: KeyState): TokenSources {
     }),
   );
 }
+
+/** `os.hostname().split('.')[0]` */
+const isPartOfHostName = (value: Unknown): boolean =>
+  isElement(value) &&
+  value.from.flatMap(leavesOf).some((part) => part.kind === 'fresh' && part.source === 'host');
 
 /** A value from a module or function that was not run may be anything. */
 const isUnread = ({ origin, guess, name }: Unknown): boolean =>
@@ -75,9 +81,13 @@ const isCounted = (token: Value): boolean =>
 const WEAK_SOURCES = ['clock', 'random', 'pid', 'host', 'counter'] as const;
 const CHANGING = ['clock', 'counter', 'random'] as const;
 
+/** The host and the pid tell processes apart, the counter their requests, and the time a restart with the same pid. */
+const SEQUENCE_OF_PROCESS = ['host', 'pid', 'counter', 'clock'] as const;
+
 /** True if two concurrent requests would store different values. */
 export function isUnique(sources: TokenSources): boolean {
   if (sources.has('unique') || sources.has('external')) return true;
+  if (SEQUENCE_OF_PROCESS.every((source) => sources.has(source))) return true;
   if (sources.has('shared') && CHANGING.some((source) => sources.has(source))) return true;
   return sources.has('random') && WEAK_SOURCES.some((source) => source !== 'random' && sources.has(source));
 }
