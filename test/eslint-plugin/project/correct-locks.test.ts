@@ -217,9 +217,9 @@ describe('a helper that stops its renewal in a function of its own', () => {
 });
 
 describe("a store's SET with an optional TTL", () => {
-  const files = (parameter: string, passed: string) => ({
+  const files = (parameter: string, passed: string, condition = parameter, ttl = parameter) => ({
     'store.js': `${CLIENT} export async function setNx(key, value, ${parameter}) {
-      if (${parameter}) return (await redis.set(key, value, 'EX', ${parameter}, 'NX')) === 'OK';
+      if (${condition}) return (await redis.set(key, value, 'EX', ${ttl}, 'NX')) === 'OK';
       return (await redis.set(key, value, 'NX')) === 'OK';
     }`,
     'ferry.js': `${CLIENT} import { setNx } from './store.js';
@@ -237,6 +237,21 @@ describe("a store's SET with an optional TTL", () => {
     ['missingExpiry', 'ttl', ', 0'],
   ])('%s: %s gets "%s"', async (expected, parameter, passed) => {
     expect(await judge(files(parameter, passed))).toBe(expected);
+  });
+
+  test.each([
+    ['pass', 'given', 'given', ', limit'],
+    ['pass', 'given !== undefined', 'given', ', limit'],
+    ['pass', 'given > 0', 'Math.ceil(given / 1000)', ', limit'],
+    ['pass', "typeof given === 'number' && given > 0", 'given', ', limit'],
+    ['pass', 'given.ttl', 'given.ttl', ', { ttl: limit }'],
+    ['pass', 'given?.ttl', 'given.ttl', ', limit'],
+    ['missingExpiry', 'given.ttl', 'given.ttl', ', {}'],
+    ['missingExpiry', 'given !== undefined', 'given', ''],
+    ['missingExpiry', 'given', '30', ', limit'],
+    ['missingExpiry', 'given.isShort', 'given.ttl', ', limit'],
+  ])('%s: if (%s), with the TTL %s, gets "%s"', async (expected, condition, ttl, passed) => {
+    expect(await judge(files('given', passed, condition, ttl))).toBe(expected);
   });
 });
 
@@ -257,4 +272,66 @@ test('a marker against duplicates stays one if its key is made from a record', a
       }
     }`;
   expect(await judge({ 'inbox.js': inbox })).toBe('');
+});
+
+test.each([
+  ['pass', '${os.hostname()}.${process.pid}.${Date.now()}.${++Ferry.count}'],
+  ['pass', '${os.hostname().split(".")[0]}.${process.pid}.${Date.now()}.${++count}'],
+  ['weakToken', '${os.hostname()}.${process.pid}.${Date.now()}.${Ferry.count}'],
+  ['weakToken', '${process.pid}.${Date.now()}.${++Ferry.count}'],
+  ['weakToken', '${++Ferry.count}'],
+])('%s: a counter in the token %s', async (expected, token) => {
+  const ferry = `${CLIENT} import os from 'node:os'; let count = 0;
+    export class Ferry { static count = 0; async cross(id) { ${section(`\`${token}\``).replace("ferry'", "ferry:' + id")} } }`;
+  expect(await judge({ 'ferry.js': ferry })).toBe(expected);
+});
+
+describe('work that reaches the step limit', () => {
+  const steps = Array.from({ length: 700 }, (_, index) => `await db.step${index}(id, id.a + id.b, id.c.d);`);
+  const files = (onSuccess: string) => ({
+    'ferry.js': `${CLIENT} import { db } from 'harbour';
+      async function sail(id) { ${steps.join('\n')} }
+      async function free(key) { await redis.del(key); }
+      export async function cross(id) {
+        const key = 'ferry:' + id;
+        if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
+        try { await sail(id); ${onSuccess} } catch { await free(key); }
+      }`,
+  });
+
+  test('does not make a lock of a marker that only its catch deletes', async () => {
+    expect(await judge(files(''))).toBe('undecided');
+  });
+
+  test.each(['await redis.del(key);', 'await free(key);'])(
+    'hides no lock that goes on with %s',
+    async (release) => {
+      expect(await judge(files(release))).toContain('blindDelete');
+    },
+  );
+});
+
+test.each([
+  ['pass', 'key, token'],
+  ['blindDelete', 'key'],
+])('%s: a helper over a store falls back on DEL, and its only caller passes %s', async (expected, passed) => {
+  const files = {
+    'store.js': `${CLIENT}
+      export async function set(key, value, ...options) { return redis.set(key, value, ...options); }
+      export async function del(key) { return redis.del(key); }
+      export async function delIfOwner(key, token) { return ${EVAL}; }`,
+    'gate.js': `import { set, del, delIfOwner } from './store.js';
+      export async function acquireLock(key, token = '1') { return (await set(key, token, 'EX', 30, 'NX')) === 'OK'; }
+      export async function releaseLock(key, token) {
+        if (token !== undefined) return (await delIfOwner(key, token)) === 1;
+        return (await del(key)) === 1;
+      }`,
+    'ferry.js': `import { acquireLock, releaseLock } from './gate.js';
+      export async function cross(id) {
+        const key = 'ferry:' + id, token = crypto.randomUUID();
+        if (!(await acquireLock(key, token))) return;
+        try { await sail(); } finally { if (!(await releaseLock(${passed}))) console.warn('lost'); }
+      }`,
+  };
+  expect(new Set((await judge(files)).split(','))).toEqual(new Set([expected]));
 });

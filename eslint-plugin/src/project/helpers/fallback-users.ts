@@ -34,22 +34,27 @@ type Value = Command['args'][number];
 
 export function withoutUnusedFallbacks(file: OpenFile, locks: Locks): Locks {
   if (file.language || !file.settings.imports) return locks;
-  const unused = new Set<object>(
-    locks
-      .findingsOf('blindDelete', 'blindRenew', ...TOKEN_DEFECTS)
-      .filter(({ finding }) => findOptionalToken(finding.site) && !findFallbackUser(file, finding)),
-  );
+  const fallbacks = locks
+    .findingsOf('blindDelete', 'blindRenew', ...TOKEN_DEFECTS)
+    .filter(({ finding }) => findOptionalToken(finding.site));
+  const unused = new Set<object>(fallbacks.filter(({ finding }) => !findFallbackUser(file, finding)));
+  // A fallback that no caller reaches, or that the helper's whole record reports, is no second lock.
+  const isRedundant = (lock: FileLock): boolean =>
+    lock.releases.every(({ call }) =>
+      fallbacks.some((one) => one.finding.site === call && (unused.has(one) || one.lock !== lock)),
+    ) && isFallbackOfCallers(lock);
   const undecided = locks.undecided.filter((lock) => !isFallbackOfCallers(lock));
-  return unused.size === 0 && undecided.length === locks.undecided.length
+  return fallbacks.length === 0 && undecided.length === locks.undecided.length
     ? locks
     : {
         ...locks,
+        locks: locks.locks.filter((lock) => !isRedundant(lock)),
         undecided,
         findingsOf: (...defects) => locks.findingsOf(...defects).filter((one) => !unused.has(one)),
       };
 }
 
-/** True for the plain DEL of a release helper that has a file to itself. A caller that passes no token has a record of its own. */
+/** True for a record with nothing but the plain DEL of a release helper. A caller that passes no token has a record of its own. */
 const isFallbackOfCallers = ({ acquire, releases }: FileLock): boolean =>
   !acquire &&
   releases.length > 0 &&
