@@ -1,5 +1,5 @@
 /** Selects one request of a shared helper at a time, for a lock whose requests cannot all move. */
-import { isTokenDefect, type Sighting } from 'lockproof-engine';
+import { compareKeys, isTokenDefect, listFaultyCommands, type Sighting } from 'lockproof-engine';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { describeFromUses } from '../../../project/description/lock.js';
 import { listOtherUsesOfKey } from '../../../project/description/other-uses.js';
@@ -38,7 +38,7 @@ export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock
   const isBehindCall = ({ inner, use }: Site): boolean =>
     !!inner || (use.wrappers.length > 0 && use.command.call === node);
   for (const run of listRacingRuns(file, node, caller?.path)) {
-    if (caller && !makesCall(run, caller)) continue;
+    if ((caller && !makesCall(run, caller)) || isOfOtherLock(run, reported)) continue;
     if ([...listed.values()].some((earlier) => repeatsRequest(run, earlier))) continue;
     const known = selectionsOf(file.project.generation());
     const select = getOrInsert(known, run.sighting, () => lazy(() => selectRequest(run)));
@@ -54,6 +54,13 @@ export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock
 
 /** The findings of a helper and of its callers all ask for the same requests. They are kept until any file changes. */
 const selectionsOf = once(() => new WeakMap<Sighting, () => SelectedLock | null>());
+
+/** One call, such as `startWorkers()`, may lead to several locks. Only those that share the finding's key or command are its requests. */
+function isOfOtherLock({ sighting }: RacingRun, { finding }: FixRequest): boolean {
+  if (!finding || compareKeys(finding.keyState, sighting.keyState).value !== 'different') return false;
+  const sites = listFaultyCommands(finding).map(({ site }) => site);
+  return !listFaultyCommands(sighting).some(({ site }) => sites.includes(site));
+}
 
 const makesCall = ({ lock }: RacingRun, { path, range }: Span): boolean =>
   lock.commands
