@@ -10,7 +10,7 @@ import { ownRedis } from '../../support/redis.js';
 import { fixProject, type Files } from './fix-project.js';
 import { printResult } from './golden/print-result.js';
 import { listNewTypeErrors, type Versions } from './golden/type-errors.js';
-import { keyInRedis, listStores, nameOf, writeProject, type Store } from './stores.js';
+import { listProjects } from './stores.js';
 
 const MODULES = join(import.meta.dirname, '../../../node_modules');
 const { server, redis } = await ownRedis();
@@ -56,8 +56,8 @@ async function race({ harvest }: Program, key: string) {
   return { isKept, hasWorked: await b, isReleased: (await redis.exists(key)) === 0 };
 }
 
-async function forget(program: Program, store: Store) {
-  await redis.set(keyInRedis(store, 'weather:north'), 'rain');
+async function forget(program: Program, prefix: string) {
+  await redis.set(`${prefix}weather:north`, 'rain');
   await program.redis.ping();
   const send = vi.spyOn(program.redis, 'sendCommand');
   const result = await program.forgetWeather('north');
@@ -70,8 +70,7 @@ afterAll(() => {
   expect(listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
 });
 
-test.each(listStores().map((store) => [nameOf(store), store] as const))('%s', async (name, store) => {
-  const files = writeProject(store);
+test.each(listProjects())('%s', async (name, files, prefix) => {
   const fixed = await fixProject(files);
   const result = printResult(files, fixed);
   expect(fixed.left, result).toEqual([]);
@@ -85,10 +84,10 @@ test.each(listStores().map((store) => [nameOf(store), store] as const))('%s', as
     warn.mockRestore();
   });
   const [before, after] = [load(files), load(fixed.files)];
-  const key = keyInRedis(store, 'harvest:north:lock');
+  const key = `${prefix}harvest:north:lock`;
   expect(await race(before, key)).toEqual({ isKept: false, hasWorked: true, isReleased: true });
   expect(await race(after, key)).toEqual({ isKept: true, hasWorked: true, isReleased: true });
-  const { sent, ...old } = await forget(before, store);
-  expect(sent).toEqual([['del', keyInRedis(store, 'weather:north')]]);
-  expect(await forget(after, store)).toEqual({ ...old, sent });
+  const { sent, ...old } = await forget(before, prefix);
+  expect(sent).toEqual([['del', `${prefix}weather:north`]]);
+  expect(await forget(after, prefix)).toEqual({ ...old, sent });
 });

@@ -11,7 +11,7 @@ const TRAITS = {
   client: ['runtime', 'lua'],
 } as const;
 
-export type Store = { readonly [Kind in keyof typeof TRAITS]: (typeof TRAITS)[Kind][number] };
+type Store = { readonly [Kind in keyof typeof TRAITS]: (typeof TRAITS)[Kind][number] };
 
 /** Nothing can follow a rest parameter, and a namespace is no part of a list. */
 const exists = ({ keys, naming }: Store) => keys === 'one' || !naming.includes('namespace');
@@ -22,7 +22,7 @@ const listCombinations = () =>
     [{}],
   ) as Store[];
 
-export const nameOf = (store: Store) => Object.values(store).join(', ');
+const nameOf = (store: Store) => Object.values(store).join(', ');
 
 function listPairs(store: Store) {
   const traits = Object.values(store);
@@ -30,7 +30,7 @@ function listPairs(store: Store) {
 }
 
 /** A small set of stores in which each two traits meet. `SEED` chooses another. */
-export function listStores(): Store[] {
+function listStores(): Store[] {
   const all = listCombinations()
     .filter(exists)
     .toSorted((a, b) => draw('store', nameOf(a)) - draw('store', nameOf(b)));
@@ -56,8 +56,6 @@ const NAMING = {
     key: 'key',
   },
 };
-
-export const keyInRedis = ({ naming }: Store, key: string) => (naming === 'as given' ? key : `farm:${key}`);
 
 const SENDING = {
   direct: { type: 'number', write: (call: string) => [`return redis.${call};`] },
@@ -125,7 +123,7 @@ function writeStore({ name, keys, naming, sending, declared }: Store) {
   return `${HEAD}\n${type}${owner}\nexport const store${annotation} = new RedisStore();\n`;
 }
 
-export function writeProject(store: Store): Files {
+function writeProject(store: Store): Files {
   const { name, keys, naming, declared, client } = store;
   const { argument } = NAMING[naming];
   const receiver = declared === 'functions' ? '' : 'store.';
@@ -156,3 +154,108 @@ export async function forgetWeather(field: string) {
 `,
   };
 }
+
+const INSERT = `export async function insert(key: string, value: string, seconds: number) {
+  return (await redis.set(key, value, 'EX', seconds, 'NX')) === 'OK';
+}`;
+const DEL = `export async function del(key: string) {
+  return redis.del(key);
+}`;
+
+/** Layouts that are tested once, and not in combination. */
+const SINGLE_STORES: Record<string, { code: string; prefix?: string; hasLock?: boolean }> = {
+  'one key or a list': {
+    code: `${INSERT}
+export async function del(key: string | string[]) {
+  const keys = Array.isArray(key) ? key : [key];
+  if (keys.length === 0) return 0;
+  return redis.del(...keys);
+}`,
+  },
+  'one DEL for each key': {
+    code: `${INSERT}
+export async function del(...keys: string[]) {
+  let count = 0;
+  for (const key of keys) count += await redis.del(key);
+  return count;
+}`,
+  },
+  'one key that is forwarded in a list': {
+    code: `${INSERT}
+export async function del(key: string) {
+  return delMany([key]);
+}
+export async function delMany(keys: string[]) {
+  return redis.del(keys);
+}`,
+  },
+  'a prefix from a named function': {
+    prefix: 'farm:',
+    code: `const inFarm = (key: string) => \`farm:\${key}\`;
+${INSERT.replace('set(key', 'set(inFarm(key)')}
+export async function del(...keys: string[]) {
+  if (keys.length === 0) return 0;
+  return redis.del(...keys.map(inFarm));
+}`,
+  },
+  'a client that only the type of a callback names': {
+    code: `${INSERT}
+async function attempt<T>(fallback: T, send: (client: Redis) => Promise<T>) {
+  try {
+    return await send(redis);
+  } catch {
+    return fallback;
+  }
+}
+export async function del(key: string) {
+  return attempt(0, (client) => client.del(key));
+}`,
+  },
+  'options that are pushed to a list': {
+    code: `export async function insert(key: string, value: string, seconds: number, isNew = true) {
+  const options: unknown[] = ['EX', seconds];
+  if (isNew) options.push('NX');
+  return (await redis.set(key, value, ...(options as []))) === 'OK';
+}
+${DEL}`,
+  },
+  'a lock in the file of a SET that fills the cache too': {
+    hasLock: true,
+    code: `export async function set(key: string, value: string, seconds: number, isNew = true) {
+  if (isNew) return redis.set(key, value, 'EX', seconds, 'NX');
+  return redis.set(key, value, 'EX', seconds);
+}
+${DEL}
+export async function readWeather(field: string) {
+  const known = await redis.get(\`weather:\${field}\`);
+  if (!known) await set(\`weather:\${field}\`, '{}', 60, false);
+  return JSON.parse(known ?? '{}');
+}`,
+  },
+};
+
+const PLAIN = writeProject({
+  name: 'del',
+  keys: 'one',
+  naming: 'as given',
+  sending: 'direct',
+  declared: 'functions',
+  client: 'lua',
+});
+
+function writeSingleStore(code: string, hasLock = false): Files {
+  const store = `${HEAD}\n${code}\n`;
+  if (!hasLock) return { ...PLAIN, 'store.ts': store };
+  const harvest = PLAIN['harvest.ts']?.replace(/^import.*\n/, '').replace('insert(', 'set(') ?? '';
+  return { ...PLAIN, 'store.ts': store + harvest, 'harvest.ts': 'export {};\n' };
+}
+
+/** Each project, with the prefix that its store puts in front of a key. */
+export const listProjects = () => [
+  ...listStores().map(
+    (store) => [nameOf(store), writeProject(store), store.naming === 'as given' ? '' : 'farm:'] as const,
+  ),
+  ...Object.entries(SINGLE_STORES).map(
+    ([name, { code, hasLock, prefix = '' }]) => [name, writeSingleStore(code, hasLock), prefix] as const,
+  ),
+];

@@ -12,7 +12,7 @@ import { once } from '../../support/once.js';
 import type { OpenFile } from '../interfaces.js';
 import type { LockFragment } from '../records/index.js';
 import { followKey, type KeyFlow } from './flow.js';
-import { listComposedKeys, listKeys } from './keys.js';
+import { bindToCallers, listComposedKeys, listKeys } from './keys.js';
 
 export interface LockRecord extends LockFragment {
   /** Step 3, computed on first use. @throws SearchTooLarge */
@@ -24,9 +24,11 @@ const recordsOf = once(() => new WeakMap<FileLock, LockRecord>());
 /** The lock with its uses in the whole repository. All findings and fixes of a lock share one record until a file changes. */
 export function recordOf(file: OpenFile, lock: FileLock): LockRecord {
   const records = recordsOf(file.project.generation());
-  const follow = (): KeyFlow => {
-    const keys = listKeys(lock).map((node) => ({ node, stack: [] }));
-    return followKey(file, keys, listComposedKeys(lock));
-  };
+  const follow = (): KeyFlow =>
+    followKey(
+      file,
+      listKeys(lock).flatMap((key) => bindToCallers(key, lock)),
+      listComposedKeys(lock),
+    );
   return getOrInsert(records, lock, () => ({ ...file.recordOf(lock), flow: lazySearch(follow) }));
 }

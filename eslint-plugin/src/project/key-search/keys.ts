@@ -23,7 +23,8 @@ import {
 import { areDifferentKeys, servesData } from '../../semantic/strings/passed-keys.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import { commandsIn, fileOf, nodesIn, textOf } from '../../semantic/sources.js';
-import { findMappedList, findStringArgument } from '../../semantic/flow/string-argument.js';
+import { findIteratedList, findMappedList, findStringArgument } from '../../semantic/flow/string-argument.js';
+import type { Flow } from '../../semantic/flow/trace.js';
 import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings/evaluate.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
@@ -40,6 +41,23 @@ export function listKeys(lock: FileLock): Node[] {
   });
   if (acquire?.isSentElsewhere) keys.push(...findKeysInHelper(acquire.call));
   return [...new Set([...keys, ...keys.flatMap(findNamesakes)])];
+}
+
+/**
+ * A lock may begin in a general `set(key, value, options)` of its own file, which caches call too. The search then starts only from the
+ * calls through which a run has acquired, if those spell their keys.
+ */
+export function bindToCallers(node: Node, { acquire, commands }: FileLock): Flow['source'][] {
+  const unbound = [{ node, stack: [] }];
+  const fn = senderOf(node);
+  if (!fn || !acquire || !contains(fn, acquire.call) || !isWrapper(fn, node)) return unbound;
+  const calls = commands
+    .filter(({ command, effect }) => effect.kind === 'acquire' && command.site === acquire.call)
+    .map(({ command }) => command.callStack.filter(isInvocation).find((call) => !contains(fn, call)));
+  const bound = [...new Set(calls)].map((call) => ({ node, stack: call ? [call] : [] }));
+  const own = keyPatternOf(evaluateString(node));
+  const spellsKey = ({ stack }: Flow['source']): boolean => keyPatternOf(evaluateString(node, stack)) !== own;
+  return bound.length > 0 && bound.every(spellsKey) ? bound : unbound;
 }
 
 /** True for a function such as `cache.del(key)`, which serves any key. Its name may say so, or its callers may show it. */
@@ -59,7 +77,7 @@ export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
     parts.some(
       ({ node }) =>
         declaredParameterOf(node)?.fn === fn || (restIndexOf(node) !== null && senderOf(node) === fn),
-    ) || (findStringArgument(key) ?? findMappedList(key))?.fn === fn;
+    ) || (findStringArgument(key) ?? findMappedList(key) ?? findIteratedList(key))?.fn === fn;
   return takesKey && !hasLockWord(`${name} ${keyPatternOf(parts)}`) && (!sent || servesData(sent));
 }
 

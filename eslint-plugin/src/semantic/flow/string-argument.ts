@@ -24,7 +24,7 @@ import { parametersOf, patternOf, senderOf } from '../syntax/functions.js';
 import { conditionsOf, isEquality, type Condition } from './reply-uses.js';
 import { fileOf } from '../sources.js';
 import { logCallAround } from './trace.js';
-import { bindingOf, readsOf, writesOf } from '../syntax/variables.js';
+import { bindingOf, gainsElements, readsOf, writesOf } from '../syntax/variables.js';
 
 type Form = 'list' | 'string';
 
@@ -62,6 +62,18 @@ export function findMappedList(expression: Node): (StringArgument & { readonly m
   const list = map.type === 'CallExpression' && calleeName(map) === 'map' && calledOn(map);
   const argument = list && findStringArgument(list);
   return argument && bindingOf(list) === argument.variable ? { ...argument, map } : null;
+}
+
+/** For the `key` of `for (const key of keys)`, the parameter that has the list. */
+export function findIteratedList(expression: Node): StringArgument | null {
+  const declarator = bindingOf(unwrap(expression))?.identifiers[0]?.parent;
+  if (declarator?.type !== 'VariableDeclarator' || declarator.parent.kind !== 'const') return null;
+  const loop = declarator.parent.parent;
+  if (loop.type !== 'ForOfStatement') return null;
+  const argument = findStringArgument(loop.right);
+  return argument && bindingOf(loop.right) === argument.variable && !gainsElements(argument.variable)
+    ? argument
+    : null;
 }
 
 /** Null for an expression that may yield anything else. */
@@ -229,7 +241,7 @@ function onlyInspects(read: Node): boolean {
   const { parent } = read;
   if (parent?.type === 'MemberExpression')
     return (
-      ['flat', 'join', 'length'].includes(propertyName(parent) ?? '') &&
+      ['flat', 'join', 'length', 'map'].includes(propertyName(parent) ?? '') &&
       !['AssignmentExpression', 'UpdateExpression'].includes(parent.parent.type)
     );
   return (

@@ -14,7 +14,14 @@ import {
 import type { Node, TSESTree } from '../../support/types.js';
 import { implementationsOf } from '../resolution/targets.js';
 import { targetOf, valuesOf } from '../resolution/definitions.js';
-import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from '../syntax/functions.js';
+import {
+  asParameter,
+  invocationOf,
+  isInvocation,
+  parametersOf,
+  patternOf,
+  type Invocation,
+} from '../syntax/functions.js';
 import { isLogCall } from '../effects/logging.js';
 import { PROJECT, WITHOUT_CALLERS } from '../reach.js';
 import { referencesTo } from '../resolution/references.js';
@@ -188,8 +195,10 @@ function stepIntoMember(member: TSESTree.MemberExpression, flow: Flow): Flow[] |
   const call = invocationOf(member);
   if (name === flow.path[0]) return [{ ...flow, node: member, path: flow.path.slice(1) }];
   if (!call) return member.computed ? [{ ...flow, node: member }] : [];
-  const converted = CONVERTS.test(name) ? [{ ...flow, node: call }] : [];
   const callback = ITERATES.test(name) && call.arguments[0] ? targetOf(call.arguments[0]) : null;
+  // The flow into a named function has no call to bind its parameter, but `keys.map(addPrefix)` can be evaluated as a whole.
+  const isMappedByName = name === 'map' && !!callback && callback.parent !== call && flow.path.length === 0;
+  const converted = CONVERTS.test(name) || isMappedByName ? [{ ...flow, node: call }] : [];
   if (callback)
     return callback.params[0] ? (bind(callback.params[0], flow)?.concat(converted) ?? null) : converted;
   return converted.length > 0 || flow.path.length > 0 || /^(?:push|add|has|includes|delete|clear)$/.test(name)
@@ -218,6 +227,8 @@ function stepToCallers(flow: Flow): Flow[] | null {
 function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
   const index = call.arguments.findIndex((argument) => argument === flow.node);
   if (index < 0 || flow.stack.includes(call)) return [];
+  const promise = findResolvedPromise(call);
+  if (promise) return [{ ...flow, node: promise }];
   const entered = implementationsOf(call.callee).map((fn, _, all) => {
     const parameter = parametersOf(fn)[index] ?? fn.params.find(({ type }) => type === 'RestElement');
     // A stand-in such as `async del() {}` ignores the value.
@@ -239,6 +250,13 @@ function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
       ? calledOn(call)
       : null;
   return collection && stepIntoCollection(collection, flow);
+}
+
+/** The `new Promise((resolve) => …)` whose `resolve` a call invokes. */
+function findResolvedPromise({ callee }: Invocation): Node | null {
+  const parameter = asParameter(callee);
+  const made = parameter?.index === 0 ? parameter.fn.parent : null;
+  return made?.type === 'NewExpression' && qualifiedNameOf(made.callee) === 'Promise' ? made : null;
 }
 
 /** Other files may import a collection of the module. */

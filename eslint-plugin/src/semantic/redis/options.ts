@@ -14,7 +14,7 @@ import {
 } from '../syntax/ast.js';
 import { nodesIn, sourceOf, textOf } from '../sources.js';
 import { resolve } from '../resolution/values.js';
-import { bindingOf, readsOfName } from '../syntax/variables.js';
+import { bindingOf, gainsElements, readsOfName } from '../syntax/variables.js';
 
 type Unit = 's' | 'ms' | 'unix';
 
@@ -44,7 +44,10 @@ const FLAGS: Readonly<Record<string, 'get' | 'nx' | 'xx'>> = { GET: 'get', NX: '
 const TIME_UNITS: Readonly<Record<string, Unit>> = { Seconds: 's', Milliseconds: 'ms' };
 
 export function readSetOptions(args: readonly Node[]): SetOptions {
-  const options = { ...NO_OPTIONS };
+  const hidden = args.some(
+    (arg) => arg.type === 'SpreadElement' && gainsElements(bindingOf(unwrap(arg.argument))),
+  );
+  const options = { ...NO_OPTIONS, hidden };
   const words = args.flatMap((arg) => listed(arg)).values();
   for (const written of words) {
     const word = resolve(written);

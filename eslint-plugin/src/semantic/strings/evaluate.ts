@@ -13,7 +13,7 @@ import {
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { builderOf, dropsOnlyEmpty } from './builders.js';
 import { resolve, soleValueOf } from '../resolution/values.js';
-import type { CallExpression, FunctionNode, Node, Variable } from '../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.js';
 import {
   asParameter,
@@ -27,7 +27,7 @@ import { findLastWrite } from '../flow/last-write.js';
 import { findAbsentInput } from '../redis/optional-token.js';
 import { storedIn } from '../resolution/members.js';
 import { fileOf, nodesIn, textOf } from '../sources.js';
-import { bindingOf, isReassigned, readsOf } from '../syntax/variables.js';
+import { bindingOf, gainsElements, isReassigned, readsOf } from '../syntax/variables.js';
 import { PROJECT, type Reach } from '../reach.js';
 import { mayHaveType } from '../types/infer.js';
 
@@ -152,7 +152,7 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | n
   )
     return listElements(value, stack, reach);
   const passed = variable && stack.length > 0 && asParameter(list) && stepBack(list, stack, 0, reach);
-  if (passed && passed.node.type === 'ArrayExpression' && !isChanged(variable))
+  if (passed && passed.node.type === 'ArrayExpression' && !gainsElements(variable))
     return listElements(passed.node, passed.stack, reach);
   const rest = variable?.identifiers[0]?.parent;
   const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
@@ -160,11 +160,6 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | n
   const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
   return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
 }
-
-const isChanged = (list: Variable): boolean =>
-  readsOf(list).some(({ parent }) => parent && ADDS_ELEMENTS.has(propertyName(parent)));
-
-const ADDS_ELEMENTS = new Set<string | null>(['push', 'splice', 'unshift']);
 
 function transformElements(call: CallExpression, stack: CallStack, reach: Reach): Element[] | null {
   const [name, list, [callback]] = [calleeName(call), calledOn(call), call.arguments];

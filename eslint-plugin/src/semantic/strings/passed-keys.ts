@@ -10,7 +10,7 @@ import type { FunctionNode, Node } from '../../support/types.js';
 import { memoize } from '../memoize.js';
 import { functionsAround } from '../syntax/ast.js';
 import { declaredParameterOf, isInvocation, parametersOf, patternOf } from '../syntax/functions.js';
-import type { Input } from '../syntax/inputs.js';
+import { inputOf, type Input } from '../syntax/inputs.js';
 import { bindingOf } from '../syntax/variables.js';
 import { callersOf } from '../resolution/references.js';
 import { commandAt, fileOf, findFile, nodesIn, trySearch } from '../sources.js';
@@ -35,7 +35,10 @@ function findSupplied(parts: readonly Part[]): FunctionNode | undefined {
   const functions = names.flatMap((name) => {
     const isRest = bindingOf(name)?.identifiers[0]?.parent.type === 'RestElement';
     const declared: Node | undefined = bindingOf(name)?.defs[0]?.node;
-    return declaredParameterOf(name)?.fn ?? functionsAround(name).filter((fn) => isRest && fn === declared);
+    return (
+      (declaredParameterOf(name) ?? inputOf(name))?.fn ??
+      functionsAround(name).filter((fn) => isRest && fn === declared)
+    );
   });
   // The parameter of a callback in the key, as in `ids.map((id) => prefix + id)`, gets nothing from a caller.
   return functions.find((fn) => !names.includes(fn));

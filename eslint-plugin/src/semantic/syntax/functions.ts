@@ -127,7 +127,7 @@ export function activationOf(node: Node): Node {
   );
 }
 
-/** The function that sends a key, apart from a callback that only borrows a client, as in `pool.use((client) => client.del(key))`. */
+/** The function that sends a key, apart from a promise's executor, and from the callback of `pool.use((client) => client.del(key))`. */
 export function senderOf(key: Node): FunctionNode | null {
   const declaresKey = (fn: Node | null): boolean =>
     variableNamesIn(key).some((name) => bindingOf(name)?.scope.variableScope.block === fn);
@@ -135,10 +135,10 @@ export function senderOf(key: Node): FunctionNode | null {
     fn.parent.type === 'CallExpression' &&
     fn.parent.callee !== fn &&
     !RUNS_CALLBACK.test(calleeName(fn.parent) ?? '') &&
-    (replyNode(fn.parent).type === 'AwaitExpression' || isResult(listChain(fn.parent).at(-1) ?? fn.parent)) &&
-    declaresKey(functionOf(fn));
+    (replyNode(fn.parent).type === 'AwaitExpression' || isResult(listChain(fn.parent).at(-1) ?? fn.parent));
+  const isExecutor = (fn: FunctionNode): boolean => fn.parent.type === 'NewExpression' && runsInPlace(fn);
   const fn = functionOf(key);
-  return fn && isLent(fn) ? functionOf(fn) : fn;
+  return fn && (isLent(fn) || isExecutor(fn)) && declaresKey(functionOf(fn)) ? functionOf(fn) : fn;
 }
 
 /** True if a `catch` clause or a rejection handler in the same activation sees the call's error. */

@@ -1,4 +1,5 @@
 /** Variables, with their reads and writes. */
+import { propertyName } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
 import type { Node, TSESTree, Variable } from '../../support/types.js';
 import { unwrap } from './ast.js';
@@ -58,3 +59,9 @@ export function declaratorOf(variable: Variable | null): TSESTree.VariableDeclar
 }
 
 export const variablesIn = (root: Node): Variable[] => nodesIn(root).flatMap((node) => bindingOf(node) ?? []);
+
+const ADDS_ELEMENTS = new Set<string | null>(['push', 'splice', 'unshift']);
+
+/** True for a list that may have more elements than its definition shows. */
+export const gainsElements = (list: Variable | null): boolean =>
+  !!list && readsOf(list).some(({ parent }) => parent && ADDS_ELEMENTS.has(propertyName(parent)));

@@ -3,8 +3,10 @@ import { propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.js';
 import { unwrap } from '../syntax/ast.js';
 import { listSignatures, type Signature } from './contracts.js';
-import { definitionsOf, valuesOf } from '../resolution/definitions.js';
+import { definitionsOf, targetOf, valuesOf } from '../resolution/definitions.js';
 import type { Reach } from '../reach.js';
+import { isTypeScript } from '../sources.js';
+import { hasSpreadArgument, parametersOf } from '../syntax/functions.js';
 import { bindingOf } from '../syntax/variables.js';
 
 /** The declared result types of a callee without a body: `open: () => Gate`, or a method of an interface. */
@@ -22,11 +24,18 @@ export function declaredResultsOf({ callee }: CallExpression, reach: Reach): Nod
   return signatures.flatMap(({ returnType }) => returnType?.typeAnnotation ?? []);
 }
 
-/** The parameter that stands at this place in the type of `const handle: Handler = (id, gate) => …`. */
-export const contextualParametersOf = ({ parent }: FunctionNode, index: number, reach: Reach): Node[] =>
-  parent.type === 'VariableDeclarator'
-    ? functionTypesOf(parent.id, reach).flatMap(({ params }) => params[index] ?? [])
-    : [];
+/** The parameter that stands at this place in the type of `const handle: Handler = (id, gate) => …`, or of a callback's parameter. */
+export function contextualParametersOf(fn: FunctionNode, index: number, reach: Reach): Node[] {
+  const declared = fn.parent.type === 'VariableDeclarator' ? fn.parent.id : findReceivingParameter(fn, reach);
+  return declared ? functionTypesOf(declared, reach).flatMap(({ params }) => params[index] ?? []) : [];
+}
+
+function findReceivingParameter(callback: FunctionNode, reach: Reach): Node | undefined {
+  const { parent: call } = callback;
+  if (call.type !== 'CallExpression' || hasSpreadArgument(call) || !isTypeScript(call)) return undefined;
+  const callee = targetOf(call.callee, reach);
+  return callee ? parametersOf(callee)[call.arguments.findIndex((one) => one === callback)] : undefined;
+}
 
 function functionTypesOf(declared: Node, reach: Reach): TSESTree.TSFunctionType[] {
   const type = declared.type === 'Identifier' ? declared.typeAnnotation?.typeAnnotation : undefined;

@@ -18,6 +18,7 @@ import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.j
 import { commandsIn } from '../../../semantic/sources.js';
 import {
   argumentOfSerialiser,
+  findIteratedList,
   findMappedList,
   findStringArgument,
   isSkipped,
@@ -103,8 +104,8 @@ export function unpackKey(key: Node): Node {
  */
 export function findVaryingArgument(key: Node, call: Invocation): Node | null {
   const { arguments: args } = call;
-  const mapped = findMappedList(key);
-  if (mapped) return argumentFor(mapped, call);
+  const list = findMappedList(key) ?? findIteratedList(key);
+  if (list) return argumentFor(list, call);
   const parts = listKeyParameters(key).flatMap((index) => args[index] ?? []);
   if (parts.length === 0) return args[0] ?? key;
   const [varying, another] = parts.filter((one) => evaluateString(one).some((part) => 'hole' in part));

@@ -14,6 +14,7 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { isPure } from '../../../../semantic/effects/purity.js';
 import {
   branchOf,
+  findIteratedList,
   findMappedList,
   formOf,
   type StringArgument,
@@ -21,8 +22,8 @@ import {
 import { logCallAround } from '../../../../semantic/flow/trace.js';
 import { commandsIn, isTypeScript, nodesIn, textOf } from '../../../../semantic/sources.js';
 import { parametersOf } from '../../../../semantic/syntax/functions.js';
-import { statementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
-import { bindingOf, isReassigned, readsOf } from '../../../../semantic/syntax/variables.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
+import { asConstant, bindingOf, isReassigned, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { Signature } from '../../../../semantic/types/contracts.js';
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
@@ -43,6 +44,8 @@ export interface ListParameter {
   readonly logged: readonly Node[];
   /** True if other code reads the list. */
   readonly isRead: boolean;
+  /** True if a loop sends one command for each key. That command keeps the loop's variable. */
+  readonly isIterated?: boolean;
   /** The callback of `keys.map(…)`, if that makes the keys which are sent. */
   readonly mapper: Node | null;
 }
@@ -53,7 +56,7 @@ export const findPassedList = ({ call, key: { parent } }: JavaScriptUse): Node |
 
 /** The parameter that has the keys of a wrapper's command. */
 export const findKeysParameter = (key: Node): StringArgument | null =>
-  keyParameterOf(key) ?? findMappedList(key);
+  keyParameterOf(key) ?? findMappedList(key) ?? findIteratedList(key);
 
 /** Null for a wrapper that takes one key. @param key the key of the wrapper's own command */
 export function matchListParameter(
@@ -66,21 +69,22 @@ export function matchListParameter(
   if (!given || !parameter) return null;
   const { fn, variable, isRest } = given;
   const map = findMappedList(key)?.map;
+  const isIterated = !!findIteratedList(key);
   const getsList = isRest || !!findPassedList(use);
   const type = typeOf(parameter);
   const takesList =
     getsList ||
     !!map ||
+    isIterated ||
     commandsIn(fn).length > 1 ||
     formOf(key, given) === 'list' ||
     (isTypeScript(key) ? !!type && mayHaveType(key, 'object') : mayBeList(key));
   if (!takesList) return null;
   // The tests of a parameter's type are decided for a string, which a rest parameter turns into a list.
   const decided = isRest || !getsList ? (statementsIn(fn.body) ?? []) : [];
-  const skipped = [
-    ...decided.filter((node) => node.type === 'IfStatement' && branchOf(node, given) === null),
-    ...(map ? listSoleDeclaration(key, map) : []),
-  ];
+  const tests = decided.filter((node) => node.type === 'IfStatement' && branchOf(node, given) === null);
+  const isDerived = !!map || (formOf(key, given) === 'list' && (isRest || !getsList));
+  const skipped = [...tests, ...(isDerived ? listSoleDeclaration(key, [use.command.call, ...tests]) : [])];
   const stays = (node: Node): boolean => ![use.command.call, ...skipped].some((part) => contains(part, node));
   const reads = readsOf(variable).filter(stays);
   const isRead = !reads.every((read) => getsList && logCallAround(read));
@@ -101,6 +105,7 @@ export function matchListParameter(
     skipped,
     logged: isRead ? [] : reads,
     isRead,
+    isIterated,
     mapper: map ? (matchMapper(map) ?? decline('severalKeys', use.call)) : null,
   };
 }
@@ -150,11 +155,16 @@ const ARRAY_TYPES = new Set<string | null>(['Array', 'ReadonlyArray']);
 const acceptsAnyString = (type: Node): boolean =>
   type.type === 'TSUnionType' ? type.types.some(acceptsAnyString) : type.type === 'TSStringKeyword';
 
-/** The statement `const full = keys.map(…)`, if only the command reads its result. */
-function listSoleDeclaration(key: Node, map: CallExpression): Node[] {
-  const [variable, statement] = [bindingOf(key), statementOf(map)];
+/** The statement `const full = keys.map(…)` or `const keys = [key].flat()`, if only the code that a copy drops reads its result. */
+function listSoleDeclaration(key: Node, dropped: readonly Node[]): Node[] {
+  const variable = asConstant(bindingOf(key));
+  const statement = variable?.defs[0]?.parent;
   const isSole = statement?.type === 'VariableDeclaration' && statement.declarations.length === 1;
-  return variable && readsOf(variable).length === 1 && isSole && statement.declarations[0].init === map
+  const isDropped = (read: Node): boolean => dropped.some((part) => contains(part, read));
+  return variable &&
+    isSole &&
+    statement.declarations[0].init?.type !== 'Identifier' &&
+    readsOf(variable).every(isDropped)
     ? [statement]
     : [];
 }

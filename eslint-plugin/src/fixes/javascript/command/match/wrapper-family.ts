@@ -6,6 +6,7 @@
 import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Site } from '../../../../project/description/sites/index.js';
+import { unpackKey } from '../../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, isClass, unwrap } from '../../../../semantic/syntax/ast.js';
 import {
@@ -62,6 +63,8 @@ export interface WrapperFamily {
   /** The copies that send the script, without those that an earlier fix has written. */
   readonly senders: readonly WrapperCopy[];
   readonly relatives: readonly Relative[];
+  /** Each `key` of a forwarder's `delMany([key])`, whose copy takes it without the list. */
+  readonly listedKeys: readonly Node[];
   /** The copies that must lose their `override`, because no base class gets one. */
   readonly withoutBase: readonly Node[];
   /** True if the call has one copy, whose result tells whether the key was changed. */
@@ -94,7 +97,14 @@ export function matchWrapperFamily(
   const keepsResult = implementations.size + signatures.size > 1;
   const senders = [...implementations].flatMap(([one, call]) =>
     one.kind === 'sends'
-      ? { ...matchWrapperCopy({ ...use, call, command: one.command }, site), keepsResult, call }
+      ? {
+          ...matchWrapperCopy(
+            { ...use, call, command: one.command, key: findListedKey(call, use) ?? use.key },
+            site,
+          ),
+          keepsResult,
+          call,
+        }
       : [],
   );
   const list = senders.find(({ oneKey }) => oneKey)?.oneKey ?? null;
@@ -126,7 +136,8 @@ export function matchWrapperFamily(
       : one.fn.type === 'TSFunctionType' && !one.oneKey,
   );
   if (needsList && list) decline('severalKeys', needsList.fn);
-  if (findPassedList(use) && senders.some(({ oneKey }) => !oneKey)) decline('severalKeys', use.call);
+  if (senders.some(({ call, oneKey }) => !oneKey && (findPassedList(use) ?? findListedKey(call, use))))
+    decline('severalKeys', use.call);
   if (senders.length === 0) decline('sentElsewhere', use.call);
   const members = [...senders, ...relatives].map(({ declaration }) => declaration.whole);
   const isNew = ({ declaration }: Relative | WrapperCopy): boolean => !hasCopy(declaration);
@@ -138,6 +149,7 @@ export function matchWrapperFamily(
     imports,
     positions,
     showsOutcome,
+    listedKeys: senders.flatMap(({ call }) => findListedKey(call, use) ?? []),
     senders: senders
       .filter(isNew)
       .map((copy) => (showsOutcome && returnsReply(copy) ? { ...copy, keepsResult: true } : copy)),
@@ -159,8 +171,14 @@ function matchPositions({ implementations, signatures }: Members): Map<CallExpre
   return positions;
 }
 
+/** The `key` of a forwarder's `delMany([key])`. */
+const findListedKey = (call: CallExpression, use: JavaScriptUse): Node | undefined =>
+  call !== use.call && passesOneString(call)
+    ? call.arguments.map(unpackKey).find(({ parent }) => parent !== call)
+    : undefined;
+
 const passesOneString = ({ arguments: [key, another] }: CallExpression): boolean =>
-  !!key && !another && key.type !== 'SpreadElement' && hasType(key, 'string');
+  !!key && !another && key.type !== 'SpreadElement' && hasType(unpackKey(key), 'string');
 
 function collectMembers(use: JavaScriptUse): Members {
   const functions = new Map<FunctionNode, CallExpression>();

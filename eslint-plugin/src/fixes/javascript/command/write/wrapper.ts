@@ -96,7 +96,7 @@ function writeSender(copy: WrapperCopy, names: Names, writeInner: InnerWriter): 
   const { fn, inner, oneKey } = copy;
   const token = names.declare(fn, 'token');
   const key = oneKey && nameOneKey(fn, oneKey, names);
-  const element = key ? mapKey(key, oneKey.mapper) : undefined;
+  const element = key && !oneKey.isIterated ? mapKey(key, oneKey.mapper) : undefined;
   return [
     ...(key ? takeOneKey(fn, oneKey, key) : []),
     ...insertToken(fn, token, tokenPositionOf(fn)),
@@ -115,6 +115,9 @@ function writeRelative(relative: Relative, family: WrapperFamily, names: Names):
   const token = names.declare(fn, 'token');
   const calls = relative.calls.flatMap((call) => [
     replace(call.callee, nameCopy(call, family, names)),
+    ...family.listedKeys.flatMap((one) =>
+      one.parent?.parent === call ? replace(one.parent, textOf(one)) : [],
+    ),
     insertArgument(call, family.positions.get(call) ?? call.arguments.length, padToken(call, family, token)),
   ]);
   return [...key, ...insertToken(fn, token, position), ...calls];

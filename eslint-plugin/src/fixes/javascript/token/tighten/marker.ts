@@ -8,7 +8,8 @@
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { directivesIn } from '../../../../frontends/parse/observed.js';
 import { inputOf, type Input } from '../../../../semantic/syntax/inputs.js';
-import { nodesIn, sourceOf } from '../../../../semantic/sources.js';
+import { commandsIn, nodesIn, sourceOf } from '../../../../semantic/sources.js';
+import { servesData } from '../../../../semantic/strings/passed-keys.js';
 import type { FunctionNode, Program, TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { declarationOf, dropComments } from '../../text/comments.js';
@@ -35,8 +36,9 @@ export const listMarkedInputs = (program: Program): Input[] =>
     ? nodesIn(program).flatMap((node) => (isFunction(node) ? (findMarkedInput(node) ?? []) : []))
     : [];
 
+/** A function that also serves a cache gets none, because that caller will never pass a token. */
 export const addMarker = (fn: FunctionNode, name: string): DraftEdit[] =>
-  findMarker(fn)
+  findMarker(fn) || commandsIn(fn).some(({ keys }) => keys.some(servesData))
     ? []
     : [insertBefore(declarationOf(fn), `// lockproof: optional ${name} (until every caller passes one)`)];
 
