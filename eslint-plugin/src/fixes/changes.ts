@@ -49,6 +49,10 @@ export const CHANGES = {
     zh: '比较的是整个值：如果持有者同时更新了这个值，命令将不会生效',
   },
   holdsLonger: { en: 'The lock is now held until the work ends', zh: '锁会一直持有到工作结束' },
+  keepsFallback: {
+    en: 'This call passes no token, so the helper keeps its old command for it',
+    zh: '这次调用没有传入令牌，因此辅助函数为它保留了原来的命令',
+  },
   leavesOtherUndecided: {
     en: 'Another lock goes through the changed code, and could no longer be checked completely',
     zh: '另一把锁也经过被修改的代码，修复后它将无法被完整检查',

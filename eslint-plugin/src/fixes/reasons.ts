@@ -114,7 +114,6 @@ export const REASONS = {
     en: 'a `goto` would jump over the new token: declare the token above it',
     zh: '`goto` 会跳过新令牌的声明：请在它之前声明令牌',
   },
-  // No fix is declined with this reason any more. It stays because it is a released value.
   largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
   lockState: {
     en: 'a fix would change how long the lock is held: compare the token in the release, and leave the release where it is',
@@ -280,6 +279,10 @@ export const REASONS = {
   unknownUse: {
     en: 'the key is used in a way that could not be analysed: check that this code neither reads nor writes its value',
     zh: '这个键有一处用法无法分析：请确认那段代码既不读也不写它的值',
+  },
+  unmatchedRelease: {
+    en: 'its function acquires the lock too, but this command does not plainly follow a successful acquire: pass it the token of the acquire that it belongs to',
+    zh: '所在函数也会加锁，但这条命令并非明确地跟在一次成功的加锁之后：请把对应那次加锁的令牌传给它',
   },
   unresolvedCall: {
     en: "a call may or may not reach a helper: declare its receiver's type, or pass the token there",

@@ -72,7 +72,7 @@ export function assessDraft(
     title: SUGGESTIONS[draft.title],
     files,
     changes: distinct(caveats, ({ change }) => change).map(describe),
-    notes: listFurtherTests(caveats).map(describe),
+    notes: [...listFurtherTests(caveats), ...(draft.notes ?? [])].map(describe),
     needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
   };
   return { fix, isFaithful: caveats.every(({ change }) => change === 'addsFinding') };

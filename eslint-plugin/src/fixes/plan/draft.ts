@@ -51,6 +51,8 @@ export interface Draft {
   readonly edits: readonly DraftEdit[];
   /** Any caveat makes the fix unsafe. */
   readonly caveats?: readonly Caveat[];
+  /** Follow-up work, which leaves the fix safe. */
+  readonly notes?: readonly Caveat[];
   /** True if the difference in behaviour is the very defect, as with a call that always threw. */
   readonly isCorrection?: boolean;
   /** True if the fix only keeps a command from acting where its check no longer holds. Other uses of the key do not concern it. */

@@ -4,10 +4,14 @@ import { needsToken, pairedSitesOf, type Site } from '../../../project/descripti
 import { keyAt } from '../../../project/description/sites/same-key.js';
 import { isKeptPerProcess } from '../../../project/description/sites/shared-state.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { isMeantToForce } from '../../../project/helpers/fallback-users.js';
 import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
+import { WITH_TESTS } from '../../../semantic/reach.js';
+import { findCallers } from '../../../semantic/resolution/references.js';
 import { fileOf, projectOf, textOf } from '../../../semantic/sources.js';
 import { constantTextOf, keyPatternOf } from '../../../semantic/strings/evaluate.js';
-import { caveatAt, decline, type Caveat } from '../../plan/draft.js';
+import type { Node } from '../../../support/types.js';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
 import type { LockChange } from '../tests/change.js';
 import { findTestDoubts } from '../tests/index.js';
 import type { TokenPlan } from './plan.js';
@@ -41,6 +45,21 @@ export function listCaveats(
   if (plan.changesValue && sites.some(({ call }) => !projectOf(call).isIndexComplete()))
     caveats.push({ change: 'partialSearch' });
   return caveats;
+}
+
+/**
+ * For each release helper that gets an optional token, a call that will go on without one: a test's, or a forced release. Any other such
+ * call has a finding of its own.
+ */
+export function listLastingFallbacks({ move }: TokenPlan, route: readonly Site[]): Caveat[] {
+  const helpers = new Set(route.filter(({ use }) => needsToken(use)).map(({ helper }) => helper?.fn));
+  const stays = (call: Node): boolean =>
+    route.every((site) => site.call !== call) &&
+    (projectOf(call).isTest(fileOf(call).path) || isMeantToForce(call));
+  const calls = (move?.widenings ?? [])
+    .filter(({ fn, isRequired }) => !isRequired && helpers.has(fn))
+    .flatMap(({ fn }) => findCallers(fn, WITH_TESTS, { isExhaustive: true }).calls.find(stays) ?? []);
+  return doubtsAt('keepsFallback', calls);
 }
 
 const isBlindRelease = ({ role, guard, isAtomic }: JavaScriptUse): boolean =>

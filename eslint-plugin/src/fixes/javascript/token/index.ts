@@ -35,9 +35,10 @@ import { cleanUp } from '../clean-up/index.js';
 import { identifyClient } from '../command/client.js';
 import { assertValueFits, isRecord } from '../command/stored-value.js';
 import { assertTakesCarrier, CARRIERS } from './carriers.js';
-import { assertRaceRemoved, listCaveats } from './caveats.js';
+import { assertRaceRemoved, listCaveats, listLastingFallbacks } from './caveats.js';
 import { findRefusal } from './early-refusal.js';
 import { carryInLease, isValuePrivate, matchInlineLock, type InlineLock } from './lease.js';
+import { declineIfAcquirer } from './move/callers.js';
 import { draftFirstStep } from './move/first-step.js';
 import { planMove } from './move/index.js';
 import { listSignatureChanges } from './move/match.js';
@@ -111,9 +112,10 @@ function* tryCarriers(lock: SelectedLock, keepsRedisErrors: boolean): Generator<
 }
 
 /** Where to add a token that nothing could carry: the first release or renewal that no request reaches. */
-function findDeadEnd({ sites, reported, listOtherUses }: SelectedLock): Obstacle {
+function findDeadEnd({ sites, all, reported, listOtherUses }: SelectedLock): Obstacle {
   weighUses(listOtherUses(), true);
   const site = sites.find((one) => !isAcquire(one) && !isPaired(one));
+  if (site) declineIfAcquirer(site, all);
   return new Obstacle(site ? 'noRequest' : 'wholeLock', site?.use ?? spanOf(reported));
 }
 
@@ -147,7 +149,7 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
     title: request ? 'passToken' : titleOf(plan),
     caveats: [...caveats, ...doubts],
     ...(plan.changesValue && { tokenRoutes: leader ? [] : routes }),
-    ...(request && { moved: asMoved(request) }),
+    ...(request && { moved: asMoved(request), notes: listLastingFallbacks(plan, request.route) }),
     ...(move && {
       signatures: listSignatureChanges(move),
       firstStep: (path: string) => draftFirstStep(lock, move, keepsRedisErrors, path),

@@ -8,7 +8,7 @@ import {
   type Site,
 } from '../../../../project/description/sites/index.js';
 import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
-import { keyAt } from '../../../../project/description/sites/same-key.js';
+import { getsAcquiredKey, keyAt } from '../../../../project/description/sites/same-key.js';
 import { isKeptPerProcess } from '../../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
 import { rootOf } from '../../../../semantic/syntax/ast.js';
@@ -64,7 +64,7 @@ export function climbToStarts(
     const isLone = !isPaired(site) && !leadsBack(site);
     if (isLone && isAcquire(site) && site.inner) lone.push(site);
     else if (isLone && mayBeShutdownHook(site) && roots.some(isPaired)) decline('shutdownRelease', site.call);
-    else if (isLone && site.inner) declineOtherReleaser(site);
+    else if (isLone && site.inner) declineOtherReleaser(site, lock);
     else if (isLone && isRequestHandler(site, roots)) decline('noRequest', site.call);
     else {
       for (const caller of listMovingCallers(lock, site)) sites.add(caller);
@@ -74,14 +74,32 @@ export function climbToStarts(
   return { helpers, lone };
 }
 
-function declineOtherReleaser({ use: { value, key }, call }: Site): never {
-  return value && isKeptPerProcess(value, key)
-    ? decline('sharedState', value)
-    : decline('otherReleaser', call);
+/** For a release that has met no acquire, gives the true reason if it stands in a function that acquires. */
+export function declineIfAcquirer(site: Site, all: readonly Site[]): void {
+  const acquirers = listAcquiring(all)
+    .filter((acquire) => getsAcquiredKey(acquire, site))
+    .map(({ call }) => activationOf(call));
+  if (acquirers.includes(activationOf(site.call))) decline('unmatchedRelease', site.call);
+}
+
+/** A release without an acquire is another request's only if its function does not acquire, and its callers are known. */
+function declineOtherReleaser(site: Site, { sites: roots, search }: SelectedLock): never {
+  const { value, key } = site.use;
+  if (value && isKeptPerProcess(value, key)) decline('sharedState', value);
+  declineIfAcquirer(site, roots);
+  const { helper } = site;
+  if (
+    helper?.escape &&
+    helper.callers.length === 0 &&
+    listCalls(helper.fn, search).reason === 'unresolvedCall'
+  )
+    throw new Obstacle('unresolvedCall', helper.escape);
+  return decline('otherReleaser', site.call);
 }
 
 /** The callers that have to give the function around a site its token. */
 function listMovingCallers({ sites: roots, search }: SelectedLock, site: Site): readonly Site[] {
+  if (!site.helper && !isAcquire(site)) declineIfAcquirer(site, roots);
   const { fn, callers, escape } = site.helper ?? decline('noRequest', site.call);
   // A handler that `fn` registers acquires many times for one call of `fn`. The timer of a retry acquires once.
   if (isAcquire(site) && !isPaired(site) && !leadsBack(site) && activationOf(site.call) !== fn)
