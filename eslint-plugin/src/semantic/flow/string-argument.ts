@@ -71,9 +71,8 @@ export function findIteratedList(expression: Node): StringArgument | null {
   const loop = declarator.parent.parent;
   if (loop.type !== 'ForOfStatement') return null;
   const argument = findStringArgument(loop.right);
-  return argument && bindingOf(loop.right) === argument.variable && !gainsElements(argument.variable)
-    ? argument
-    : null;
+  const list = bindingOf(loop.right);
+  return list === argument?.variable && !gainsElements(list) ? argument : null;
 }
 
 /** Null for an expression that may yield anything else. */

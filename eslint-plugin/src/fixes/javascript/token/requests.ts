@@ -58,8 +58,9 @@ const selectionsOf = once(() => new WeakMap<Sighting, () => SelectedLock | null>
 /** One call, such as `startWorkers()`, may lead to several locks. Only those that share the finding's key or command are its requests. */
 function isOfOtherLock({ sighting }: RacingRun, { finding }: FixRequest): boolean {
   if (!finding || compareKeys(finding.keyState, sighting.keyState).value !== 'different') return false;
-  const sites = listFaultyCommands(finding).map(({ site }) => site);
-  return !listFaultyCommands(sighting).some(({ site }) => sites.includes(site));
+  const listSites = (one: Sighting): Node[] =>
+    [one.keyState.acquire, ...listFaultyCommands(one)].map(({ site }) => site);
+  return !listSites(sighting).some((site) => listSites(finding).includes(site));
 }
 
 const makesCall = ({ lock }: RacingRun, { path, range }: Span): boolean =>
