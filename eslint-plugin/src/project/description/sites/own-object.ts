@@ -2,7 +2,10 @@
 import { calledOn, classOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
 import { referencesTo } from '../../../semantic/resolution/references.js';
-import { activationOf, isResult, resultsOf } from '../../../semantic/syntax/functions.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import { activationOf, asParameter, isResult, resultsOf } from '../../../semantic/syntax/functions.js';
+import { argumentFor } from '../../../semantic/syntax/inputs.js';
 import { asConstant, bindingOf, declaratorOf } from '../../../semantic/syntax/variables.js';
 import type { ClassNode, Node } from '../../../support/types.js';
 import { hasPairedCaller, isAcquire, isPaired, withCallers, type Site } from './index.js';
@@ -15,12 +18,7 @@ export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
   const usesOwnObject = (site: Site): boolean => {
     const receiver = site.inner && calledOn(site.call);
     if (site.inner && (receiver?.type !== 'ThisExpression' || classOf(site.call) !== owner))
-      return (
-        !!receiver &&
-        (isAcquire(site)
-          ? isFreshObject(receiver, site.call) && !isSharedByIterations(receiver, site)
-          : site.partners.length > 0)
-      );
+      return !!receiver && isObjectOfRequest(receiver, site);
     return (
       isInInstanceMethod(site.call) &&
       (site.partners.length > 0 && !isAcquire(site)
@@ -29,6 +27,30 @@ export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
     );
   };
   return sites.some(isPaired) && sites.every(usesOwnObject) ? owner : null;
+}
+
+/** A request may also hand its object to a function, as in `finish(mutex)`, if every caller of that function does so. */
+function isObjectOfRequest(object: Node, site: Site): boolean {
+  const { call, helper, partners } = site;
+  if (isAcquire(site) && isSharedByIterations(object, site)) return false;
+  const parameter = partners.length === 0 && asParameter(object);
+  if (!parameter)
+    return isAcquire(site)
+      ? isFreshObject(object, call)
+      : partners.length > 0 && !isOtherObject(object, partners);
+  if (helper?.fn !== parameter.fn || helper.escape || activationOf(call) !== helper.fn) return false;
+  const passesOwnObject = (caller: Site): boolean => {
+    const argument = argumentFor({ index: parameter.index, option: null }, caller.call);
+    return typeof argument !== 'string' && isObjectOfRequest(argument, caller);
+  };
+  return helper.callers.length > 0 && helper.callers.every(passesOwnObject);
+}
+
+/** True for a second `new Mutex(key)`, or a variable with one, that no acquire names. It would have another token. */
+function isOtherObject(object: Node, acquires: readonly Site[]): boolean {
+  const made = resolve(object);
+  const isMadeHere = made.type === 'NewExpression' || isFreshObject(made, made);
+  return isMadeHere && !acquires.some(({ call }) => nodesIn(call).some((node) => resolve(node) === made));
 }
 
 /** The class of a lock that only a package calls, if the project makes a new object whenever that package asks for one. */
