@@ -60,8 +60,12 @@ export function propertyOf(of: Value, name: string, scope: Scope, key?: Value): 
   // So may a generator: `newTokens().access`.
   return value.kind === 'promise' || value.kind === 'fresh'
     ? unknown(`${value.id}.${name}`, 'member', { name, from: [value] })
-    : UNDEFINED;
+    : missingProperty(value, name);
 }
+
+/** Every value has a `constructor`, so `parts.constructor.name` must not throw. */
+const missingProperty = (of: Value, name: string): Value =>
+  name === 'constructor' ? unknown(`${of.id}.${name}`, 'member', { name, from: [of] }) : UNDEFINED;
 
 /** Most runs have no expandos, and hashing a long id is slow. */
 const expandoOf = (value: Value, name: string, run: Run): Value | undefined =>
@@ -117,7 +121,7 @@ export function lookUp(start: Value | null, self: Holder, name: string, scope: S
   // Other code may have set it: a decorator, a subclass, a function that assigns all fields.
   if (self.kind === 'object' && (self.open || mayHold(self.properties, name)))
     return unknown(`${self.id}.${name}`, 'field', { name, from: [self] });
-  return builtInProperty(self, name, scope) ?? UNDEFINED;
+  return builtInProperty(self, name, scope) ?? missingProperty(self, name);
 }
 
 /** The implicit `prototype` and `name` of functions and classes. */

@@ -253,6 +253,16 @@ describe("a store's SET with an optional TTL", () => {
   ])('%s: if (%s), with the TTL %s, gets "%s"', async (expected, condition, ttl, passed) => {
     expect(await judge(files('given', passed, condition, ttl))).toBe(expected);
   });
+
+  test.each(['return', 'else return'])('is reported in a helper without a caller: %s', async (otherwise) => {
+    const gate = `${CLIENT}
+      export async function lock(key, token, ttl) {
+        if (ttl) return redis.set(key, token, 'PX', ttl, 'NX');
+        ${otherwise} redis.set(key, token, 'NX');
+      }
+      export const unlock = (key, token) => ${EVAL};`;
+    expect(await judge({ 'gate.js': gate })).toContain('missingExpiry');
+  });
 });
 
 test('a marker against duplicates stays one if its key is made from a record', async () => {
@@ -335,3 +345,18 @@ test.each([
   };
   expect(new Set((await judge(files)).split(','))).toEqual(new Set([expected]));
 });
+
+test.each(["['ferry', id]", '{ id }', "'ferry'"])(
+  'a builder that asks %s for its constructor hides no lock',
+  async (parts) => {
+    const files = {
+      'keys.js': `export function buildKey(parts) {
+      const kind = parts.constructor.name;
+      return 'lock:' + kind + ':' + JSON.stringify(parts);
+    }`,
+      'ferry.js': `${CLIENT} import { buildKey } from './keys.js';
+      export async function cross(id) { ${section("'1'").replace("'lock:ferry'", `buildKey(${parts})`)} }`,
+    };
+    expect(await judge(files)).toBe('fixedValue');
+  },
+);

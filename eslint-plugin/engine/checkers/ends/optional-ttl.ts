@@ -1,5 +1,5 @@
 /** Tells a missing TTL from a run's own choice that an unknown TTL is missing. */
-import { callStack } from '../../explore/call-stack.js';
+import { callStack, entryCallOf } from '../../explore/call-stack.js';
 import { flipBranch } from '../../explore/plan.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { keyOnPath, type KeyOnPath } from '../../lock/key-on-path.js';
@@ -19,11 +19,16 @@ export function findPathWithTtl({
 }: KeyOnPath): KeyOnPath | undefined {
   const { acquire, symbolicKey, expiry } = keyState;
   if (expiry) return undefined;
-  const callers = new Set(callStack(acquire).map(({ fn }) => fn));
-  const tests = baselineTrace.run.branches.filter(
-    ({ site, eventIndex }) =>
-      eventIndex <= acquire.eventIndex && site && callers.has(functionAround(site) ?? null),
+  // An entry's own test has no caller that passes a TTL, and a flipped one is the plan's choice.
+  const callees = new Set(
+    callStack(acquire).flatMap(({ fn }) => (fn === entryCallOf(acquire)?.fn ? [] : fn)),
   );
+  const tests = baselineTrace.run.branches
+    .filter(
+      ({ id, eventIndex }) =>
+        eventIndex <= acquire.eventIndex && !baselineTrace.plan.branchOverrides?.has(id),
+    )
+    .filter(({ site }) => site && callees.has(functionAround(site) ?? null));
   for (const test of tests.slice(-MAX_FLIPS).reverse()) {
     const trace = replay(flipBranch(baselineTrace.plan, test));
     const held = trace.server.acquired.find((each) => each.symbolicKey === symbolicKey);
