@@ -115,13 +115,30 @@ function lookUp(object: Definition, name: string, reach: Reach): readonly Defini
   }
 }
 
-/** In `{ ...base, del }`, the literal's own `del` hides that of `base`. */
-function literalMember({ properties }: TSESTree.ObjectExpression, name: string, reach: Reach): Definition[] {
-  const own = properties.findLastIndex((one) => propertyName(one) === name);
-  return properties.flatMap((one, index) => {
+/**
+ * In `{ ...base, del }`, the literal's own `del` hides that of `base`.
+ * @param seen after each `state = { ...state, step }`, all of those literals spread each other. Each is read once, not on every path.
+ */
+function literalMember(
+  literal: TSESTree.ObjectExpression,
+  name: string,
+  reach: Reach,
+  seen = new Set<Node>(),
+): readonly Definition[] {
+  if (seen.has(literal)) return [];
+  seen.add(literal);
+  const own = literal.properties.findLastIndex((one) => propertyName(one) === name);
+  const found = literal.properties.flatMap((one, index) => {
     if (one.type === 'Property') return propertyName(one) === name ? evaluateMember(one, reach) : [];
-    return index > own ? select(definitionsOf(one.argument, reach), name, reach) : [];
+    return (index > own ? definitionsOf(one.argument, reach) : []).flatMap((base) =>
+      base.kind === 'value' && base.node.type === 'ObjectExpression'
+        ? literalMember(base.node, name, reach, seen)
+        : memberOf(base, name, reach),
+    );
   });
+  return found.length > 0 || literal.properties.some(({ type }) => type === 'SpreadElement')
+    ? found
+    : UNKNOWN;
 }
 
 function interfaceMember(

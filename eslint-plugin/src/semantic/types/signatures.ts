@@ -4,7 +4,7 @@ import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support
 import { unwrap } from '../syntax/ast.js';
 import { listSignatures, type Signature } from './contracts.js';
 import { definitionsOf, targetOf, valuesOf } from '../resolution/definitions.js';
-import type { Reach } from '../reach.js';
+import { IMPORTS, type Reach } from '../reach.js';
 import { isTypeScript } from '../sources.js';
 import { hasSpreadArgument, parametersOf } from '../syntax/functions.js';
 import { bindingOf } from '../syntax/variables.js';
@@ -33,7 +33,8 @@ export function contextualParametersOf(fn: FunctionNode, index: number, reach: R
 function findReceivingParameter(callback: FunctionNode, reach: Reach): Node | undefined {
   const { parent: call } = callback;
   if (call.type !== 'CallExpression' || hasSpreadArgument(call) || !isTypeScript(call)) return undefined;
-  const callee = targetOf(call.callee, reach);
+  // Most callbacks go to methods of lists, whose receivers are not worth a search for callers.
+  const callee = targetOf(call.callee, reach.searches ? IMPORTS : reach);
   return callee ? parametersOf(callee)[call.arguments.findIndex((one) => one === callback)] : undefined;
 }
 
