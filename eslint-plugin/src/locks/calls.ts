@@ -93,7 +93,8 @@ export class CallDescriber {
     const sent = this.commandsAt(call);
     if (sent.some(({ site, library }) => site === call && isConstructedWithKey(library))) return null;
     if (written?.keys[0]) return findHeldKey(written, sent) ?? written.keys[0];
-    for (const command of sent) {
+    // A helper may first ask for another key that it is given, such as a marker of finished work.
+    for (const command of [...sent.filter(isOnAcquiredKey), ...sent]) {
       // `withClient((client) => client.del(key))` names the key in its callback.
       const isInCallback = localSite(command) === command.site && contains(call, command.site);
       const { key } = argumentsOf(command, isInCallback ? command.site : call);
@@ -113,6 +114,9 @@ export class CallDescriber {
     return propertyValue(argument, 'key') ?? argument;
   }
 }
+
+const isOnAcquiredKey = ({ effects }: Command): boolean =>
+  effects.some(({ keyState }) => keyState?.acquire.effects.some(({ kind }) => kind === 'acquire'));
 
 const spell = (node: Node): string => textOf(unwrap(node)).replaceAll(/\s+/g, ' ');
 
