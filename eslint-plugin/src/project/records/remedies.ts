@@ -8,9 +8,9 @@ const SHORTEN: Text = {
   zh: '请把业务代码移到单独的函数里，让加锁和释放之间的代码少一些',
 };
 
-const CALL_DIRECTLY: Text = {
-  en: "Import the lock's helper and call it directly, or review the caller and write `{{lock}}` above the acquire",
-  zh: '请导入加锁函数并直接调用它，或者在检查过调用方之后，在加锁语句上方写 `{{lock}}`',
+const REVIEW_CALLER: Text = {
+  en: 'Check that in the named caller, and record your review with `{{lock}}` above the acquire',
+  zh: '请在指出的调用方中确认这一点，再在加锁语句上方写 `{{lock}}`，表示已经检查过',
 };
 
 const IMPORT_HELPER: Text = {
@@ -49,8 +49,8 @@ const CLIENT_OPTIONS: Text = {
 };
 
 const COMPARE_OWNER: Text = {
-  en: "If that command releases or renews the lock, send it through the lock's own function that compares the token",
-  zh: '如果那条命令是在释放锁或续期，请让它改用这把锁自己的、会比较令牌的函数',
+  en: 'Replace that command by a script that compares the token first, or give it another key if it only handles data',
+  zh: '请把那条命令换成先比较令牌的脚本；如果它只是处理数据，请改用另一个键',
 };
 
 /** Null where the remedy of the gap's obligation fits. */
@@ -70,7 +70,7 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
     en: 'Make that import resolve, by its path or by `paths` in tsconfig.json',
     zh: '请让该导入可以解析：改正它的路径，或在 tsconfig.json 中配置 `paths`',
   },
-  callerNotFollowed: CALL_DIRECTLY,
+  callerNotFollowed: REVIEW_CALLER,
   clearedBeforeAcquire: {
     en: 'Remove the DEL before the acquire, and let the TTL end a stale lock',
     zh: '请删掉加锁之前的 DEL，让 TTL 来结束过期的锁',
@@ -85,8 +85,8 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
     zh: '加锁出错时请停止该请求',
   },
   guardNotFollowed: {
-    en: "Change the key only where the script has found `redis.call('get', KEYS[1]) == ARGV[1]`",
-    zh: "请只在脚本确认 `redis.call('get', KEYS[1]) == ARGV[1]` 之后修改该键",
+    en: "Put the script's DEL or EXPIRE under `if redis.call('get', KEYS[1]) == ARGV[1]`, with the token as that argument",
+    zh: "请把脚本中的 DEL 或 EXPIRE 放在 `if redis.call('get', KEYS[1]) == ARGV[1]` 之下，并用令牌作为该参数",
   },
   handleNotFollowed: {
     en: 'Release the handle in the function that has acquired it',
@@ -100,14 +100,17 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
     en: 'Set the TTL in this command, or keep it with KEEPTTL',
     zh: '请在这条命令中设置 TTL，或用 KEEPTTL 保留它',
   },
-  holderNotFollowed: CALL_DIRECTLY,
+  holderNotFollowed: REVIEW_CALLER,
   keyMentioned: {
     en: 'Run `lockproof check` on that file to see why it cannot be analysed',
     zh: '请对该文件运行 `lockproof check`，查看无法分析的原因',
   },
   lateOwnerWorks: STOP_ON_LOSS,
   listNotFollowed: OWN_VARIABLES,
-  lossNotFollowed: STOP_ON_LOSS,
+  lossNotFollowed: {
+    en: 'If that call does stop the work, record your review with `{{lock}}` above the acquire; otherwise throw or return when the lock is lost',
+    zh: '如果那次调用确实会停止业务，请在加锁语句上方写 `{{lock}}`，表示已经检查过；否则请在锁丢失时抛出异常或返回',
+  },
   mayNotBeLock: SAY_WHETHER_LOCK,
   mixedDialects: CLIENT_OPTIONS,
   mixinNotFollowed: {

@@ -37,16 +37,16 @@ const GAPS = {
     zh: '分析达到了步数上限，无法判断这把锁是否正确',
   },
   commandNotChecked: {
-    en: "Cannot tell whether this command, which changes the key, spares another holder's lock",
-    zh: '这条命令会修改该键，无法判断它是否会破坏其他持有者的锁',
+    en: "Cannot tell whether this command can delete, renew or overwrite another request's lock",
+    zh: '无法判断这条命令是否会删除、续期或覆盖其他请求的锁',
   },
   commandNotReached: {
     en: 'Cannot tell when this command on the key is sent, or whether its sender holds the lock',
     zh: '无法判断这条操作该键的命令何时发送，也无法判断发送方是否持有锁',
   },
   defectNotReported: {
-    en: 'The analysis found that {{detail}}, but no rule reports it, because an option is off, the code is excluded, or its name suggests that it is deliberate',
-    zh: '分析发现{{detail}}，但没有规则报告它，因为对应的选项已关闭、这段代码被排除在检查之外，或者从名称看是有意为之',
+    en: 'Cannot tell whether it is intended that {{detail}}',
+    zh: '无法判断以下情况是否有意为之：{{detail}}',
   },
   helperNotRead: {
     en: 'Cannot tell what this lock helper does, because its code could not be read',

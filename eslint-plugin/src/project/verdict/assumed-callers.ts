@@ -46,9 +46,19 @@ export const listContradictions = (file: OpenFile, lock: FileLock): Gap[] =>
     const found = basis && search(file, lock);
     const location = found && locate(lock.acquire?.call ?? basis.site);
     if (!location) return [];
-    const path = typeof found === 'string' ? found : (locate(found)?.path ?? file.path);
-    return { ...location, kind, message: `${BASES[kind][file.settings.language]} (${basename(path)})` };
+    return {
+      ...location,
+      kind,
+      message: `${BASES[kind][file.settings.language]} (${namePlace(found, file)})`,
+    };
   });
+
+/** Such as `refresh(), cache.js`. A stored message cannot name a line, which an edit may move. */
+function namePlace(place: Node | string, file: OpenFile): string {
+  if (typeof place === 'string') return basename(place);
+  const name = ancestorsOf(place).filter(isFunction).map(functionName).findLast(Boolean);
+  return `${name ? `${name}(), ` : ''}${basename(locate(place)?.path ?? file.path)}`;
+}
 
 /** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
 function findUnfollowedFile(file: OpenFile, lock: FileLock): string | undefined {
