@@ -1,5 +1,5 @@
 /** Class definitions and instantiation. */
-import type { ClassNode, Node, TSESTree } from '../syntax.js';
+import { functionAround, type ClassNode, type Node, type TSESTree } from '../syntax.js';
 import { callFunction, construct } from './calls.js';
 import { layoutOf, LazyMethods } from './class-layout.js';
 import { evaluate } from './expressions.js';
@@ -176,9 +176,10 @@ function* setField(
   const isFilled = member.static
     ? !member.value || (isWritten && isNullish(first) === true)
     : !member.value && !isWritten;
-  // Earlier requests have advanced `static count = 0`.
+  // Earlier requests have advanced the `static count = 0` of a module's class.
   const isCounter =
     member.static &&
+    !functionAround(member) &&
     isWritten &&
     first.kind === 'constant' &&
     first.value === 0 &&

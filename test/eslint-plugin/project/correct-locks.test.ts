@@ -248,6 +248,7 @@ describe("a store's SET with an optional TTL", () => {
     ['pass', 'given?.ttl', 'given.ttl', ', limit'],
     ['missingExpiry', 'given.ttl', 'given.ttl', ', {}'],
     ['missingExpiry', 'given !== undefined', 'given', ''],
+    ['missingExpiry', 'given', 'given', ', Math.max(0, limit)'],
     ['missingExpiry', 'given', '30', ', limit'],
     ['missingExpiry', 'given.isShort', 'given.ttl', ', limit'],
   ])('%s: if (%s), with the TTL %s, gets "%s"', async (expected, condition, ttl, passed) => {

@@ -1,8 +1,11 @@
 /** Tells a missing TTL from a run's own choice that an unknown TTL is missing. */
 import { callStack, entryCallOf } from '../../explore/call-stack.js';
 import { flipBranch } from '../../explore/plan.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Branch } from '../../interpreter/run.js';
+import { derivesFrom, leavesOf, somePart, type Value } from '../../interpreter/values.js';
 import { keyOnPath, type KeyOnPath } from '../../lock/key-on-path.js';
+import { inputsOf } from '../../lock/stored-value.js';
 import { functionAround } from '../../syntax.js';
 
 const MAX_FLIPS = 3;
@@ -33,8 +36,26 @@ export function findPathWithTtl({
     const trace = replay(flipBranch(baselineTrace.plan, test));
     const held = trace.server.acquired.find((each) => each.symbolicKey === symbolicKey);
     if (!held?.ttl || held.expiry !== held.acquire) continue;
-    if (leavesOf(held.ttl.value).some((part) => part.kind === 'unknown' && derivesFrom(test.condition, part)))
+    const tested = leavesOf(held.ttl.value).find(
+      (part) => part.kind === 'unknown' && derivesFrom(test.condition, part),
+    );
+    if (tested && !admitsZero(held.ttl.value, tested, test, baselineTrace))
       return keyOnPath(trace, held, traces);
   }
   return undefined;
+}
+
+/** True if a caller has itself given the TTL a lower bound that includes 0, as by `Math.max(0, ttl)` or `ttl > -1`. */
+function admitsZero(ttl: Value, input: Value, { site }: Branch, { run }: Trace): boolean {
+  const isBound = (value: Value): boolean =>
+    value.kind === 'unknown' &&
+    (value.name === 'Math.max' || value.name === '<') &&
+    derivesFrom(value, input) &&
+    value.from.some((limit) => limit.kind === 'constant' && Number(limit.value) <= 0);
+  const ofCallers = run.branches.filter(
+    (one) => one.site && site && functionAround(one.site) !== functionAround(site),
+  );
+  return [ttl, ...ofCallers.map(({ condition }) => condition)].some((value) =>
+    somePart(value, isBound, inputsOf),
+  );
 }
