@@ -42,7 +42,8 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock says 
 
     undecided.js:4:9  undecided  export:lock:*
       Cannot tell whether this key is a lock. A key named as a lock is deleted, but no acquire was found.
-      → Write \`// lockproof: lock\` above this command, or \`// lockproof: not-a-lock\` if the key is not a lock
+      → Write \`// lockproof: lock\` above this command to have it checked, or \`// lockproof: not-a-lock\` if the key
+      is not a lock
 
     To apply the safe fixes, run: npx --no lockproof check --fix
     Checked 3 files: 1 finding (and 1 related); 3 locks: 1 pass, 1 wrong, 1 undecided.

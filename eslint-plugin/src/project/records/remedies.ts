@@ -19,8 +19,8 @@ const IMPORT_HELPER: Text = {
 };
 
 export const SAY_WHETHER_LOCK: Text = {
-  en: 'Write `{{lock}}` above this command, or `{{notALock}}` if the key is not a lock',
-  zh: '如果这个键是锁，请在这条命令上方写 `{{lock}}`，否则写 `{{notALock}}`',
+  en: 'Write `{{lock}}` above this command to have it checked, or `{{notALock}}` if the key is not a lock',
+  zh: '如果这个键是锁，请在这条命令上方写 `{{lock}}`，让它接受检查；否则写 `{{notALock}}`',
 };
 
 const OWN_VARIABLES: Text = {

@@ -45,8 +45,8 @@ const GAPS = {
     zh: '无法判断这条操作该键的命令何时发送，也无法判断发送方是否持有锁',
   },
   defectNotReported: {
-    en: 'Cannot tell whether it is intended that {{detail}}',
-    zh: '无法判断以下情况是否有意为之：{{detail}}',
+    en: 'In a simulated run, {{detail}}',
+    zh: '在一次模拟运行中，{{detail}}',
   },
   helperNotRead: {
     en: 'Cannot tell what this lock helper does, because its code could not be read',
