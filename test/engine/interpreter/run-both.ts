@@ -57,10 +57,15 @@ export function interpretPaths(program: Program): Outcome[] {
   return outcomes;
 }
 
+/** Node calls `main` once in a new context, so no earlier request has changed any state. */
+class FirstRun extends Run {
+  override isInitial = () => true;
+}
+
 function runPath(program: Program, branchOverrides: Map<string, boolean>) {
   const seen: string[] = [];
   const world = new LogAndTimers(seen);
-  const run = new Run(world, { branchOverrides });
+  const run = new FirstRun(world, { branchOverrides });
   const module = new Module(run, 'main.ts', linkParents(program), new Files(() => null));
   const tell = (how: string, value: Value): void => void seen.push(`${how} ${show(value, module.scope)}`);
   const enter = (): void => {
