@@ -5,6 +5,8 @@ const FOR_NODE_20 = ['--interrupt-budget=1500000', '--no-turbo-inlining', '--lif
 export const V8_FLAGS = [
   '--max-semi-space-size=64',
   '--initial-old-space-size=512',
+  // The other workers leave no core for the collector's threads.
+  '--single-threaded-gc',
   ...(process.versions.node.startsWith('20.') ? FOR_NODE_20 : []),
 ];
 
