@@ -49,6 +49,10 @@ export function checked(text) {
       built('names.fold(`Dock:${id}`)', 'export const fold = (text) => `port:${text}`.toLowerCase();'),
       'port:dock:*',
     ],
+    'uses concat': [
+      built('names.of(id)', "const AREA = 'port';\nexport const of = (id) => AREA.concat(':dock:', id);"),
+      'port:dock:*',
+    ],
     'has no literal part': [built('names.checked(id)', CHECKS), null],
   });
 

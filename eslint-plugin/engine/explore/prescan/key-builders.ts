@@ -112,6 +112,7 @@ function listTextOperands(node: Node): readonly Node[] {
     case 'CallExpression':
       if (node.callee.type !== 'MemberExpression' || node.callee.object.type === 'ThisExpression')
         return node.arguments;
+      if (calledName(node) === 'concat') return [node.callee.object, ...node.arguments];
       return calledName(node) in String.prototype ? [node.callee.object] : [];
     default:
       return [];

@@ -43,7 +43,7 @@ export interface Flow {
 const MAX_STEPS = 5_000;
 const MAX_CALL_DEPTH = 5;
 const ITERATES = /^(?:map|flatMap|forEach|filter|some|every|then)$/;
-const KEEPS_VALUE = new Set(['Array.from', 'Promise.all', 'Promise.resolve', 'Set', 'String']);
+const KEEPS_VALUE = new Set(['Array.from', 'Promise.all', 'Promise.resolve', 'Set', 'String', 'util.format']);
 const CONVERTS =
   /^(?:toString|join|sort|toSorted|reverse|slice|filter|flat|values|catch|finally|trim|toLowerCase)$/;
 
