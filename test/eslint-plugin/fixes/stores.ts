@@ -180,6 +180,53 @@ export async function del(...keys: string[]) {
   return count;
 }`,
   },
+  'one DEL for each key, from a callback': {
+    code: `${INSERT}
+export async function discard(...keys: string[]) {
+  await Promise.all(keys.map((key) => redis.del(key)));
+}`,
+  },
+  'one DEL with a prefix for each key, through a pool': {
+    prefix: 'farm:',
+    code: `${INSERT.replace('set(key', 'set(`farm:${key}`')}
+export async function discard(...names: string[]): Promise<number> {
+  const counts = await Promise.all(
+    names.map(async (name) => {
+      const key = \`farm:\${name}\`;
+      return borrow((client) => client.del(key));
+    }),
+  );
+  return counts.reduce((sum, count) => sum + count, 0);
+}`,
+  },
+  'a loop over one key or a list': {
+    code: `${INSERT}
+export async function discard(keys: string | string[]) {
+  for (const key of Array.isArray(keys) ? keys : [keys]) await redis.del(key);
+}`,
+  },
+  'a list without its empty keys': {
+    code: `${INSERT}
+export async function discard(...keys: (string | undefined)[]) {
+  const given = keys.filter((key): key is string => !!key);
+  if (!given.length) return 0;
+  return redis.del(given);
+}`,
+  },
+  'a list without its duplicates': {
+    code: `${INSERT}
+export async function discard(...keys: string[]) {
+  const unique = [...new Set(keys)];
+  return unique.length > 0 ? redis.del(...unique) : 0;
+}`,
+  },
+  'one key or a list, under a name that is no command': {
+    code: `${INSERT}
+export async function discard(key: string | string[]) {
+  const keys = Array.isArray(key) ? key : [key];
+  return redis.del(...keys);
+}`,
+  },
   'one key that is forwarded in a list': {
     code: `${INSERT}
 export async function del(key: string) {
@@ -234,20 +281,19 @@ export async function readWeather(field: string) {
   },
 };
 
-const PLAIN = writeProject({
-  name: 'del',
-  keys: 'one',
-  naming: 'as given',
-  sending: 'direct',
-  declared: 'functions',
-  client: 'lua',
-});
-
 function writeSingleStore(code: string, hasLock = false): Files {
+  const plain = writeProject({
+    name: code.includes('function discard(') ? 'discard' : 'del',
+    keys: 'one',
+    naming: 'as given',
+    sending: 'direct',
+    declared: 'functions',
+    client: 'lua',
+  });
   const store = `${HEAD}\n${code}\n`;
-  if (!hasLock) return { ...PLAIN, 'store.ts': store };
-  const harvest = PLAIN['harvest.ts']?.replace(/^import.*\n/, '').replace('insert(', 'set(') ?? '';
-  return { ...PLAIN, 'store.ts': store + harvest, 'harvest.ts': 'export {};\n' };
+  if (!hasLock) return { ...plain, 'store.ts': store };
+  const harvest = plain['harvest.ts']?.replace(/^import.*\n/, '').replace('insert(', 'set(') ?? '';
+  return { ...plain, 'store.ts': store + harvest, 'harvest.ts': 'export {};\n' };
 }
 
 /** Each project, with the prefix that its store puts in front of a key. */

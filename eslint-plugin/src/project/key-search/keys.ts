@@ -23,7 +23,7 @@ import {
 import { areDifferentKeys, servesData } from '../../semantic/strings/passed-keys.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import { commandsIn, fileOf, nodesIn, textOf } from '../../semantic/sources.js';
-import { findIteratedList, findMappedList, findStringArgument } from '../../semantic/flow/string-argument.js';
+import { findKeySource } from '../../semantic/flow/key-lists.js';
 import type { Flow } from '../../semantic/flow/trace.js';
 import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings/evaluate.js';
 import { resolve } from '../../semantic/resolution/values.js';
@@ -77,7 +77,7 @@ export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
     parts.some(
       ({ node }) =>
         declaredParameterOf(node)?.fn === fn || (restIndexOf(node) !== null && senderOf(node) === fn),
-    ) || (findStringArgument(key) ?? findMappedList(key) ?? findIteratedList(key))?.fn === fn;
+    ) || findKeySource(key)?.fn === fn;
   return takesKey && !hasLockWord(`${name} ${keyPatternOf(parts)}`) && (!sent || servesData(sent));
 }
 

@@ -28,7 +28,7 @@ import { resultsOf } from '../../semantic/syntax/functions.js';
 import { FILE, type Reach } from '../../semantic/reach.js';
 import { evaluateString, keyPatternOf } from '../../semantic/strings/evaluate.js';
 import { isSentForOtherKeys } from '../../semantic/strings/passed-keys.js';
-import { findMappedList } from '../../semantic/flow/string-argument.js';
+import { findListParameter, findMappedList } from '../../semantic/flow/key-lists.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import { matching } from '../../workspace/text-facts.js';
 import { defineQuery } from '../cache/queries.js';
@@ -114,12 +114,13 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
   return references;
 }
 
-/** True within a store's `del(keys.map(addPrefix))` that only a cache calls. No run has a list of keys for it. */
+/** True within a store's DEL of a list, such as `del(keys.map(addPrefix))`, that only a cache calls. No run has a list of keys for it. */
 function prefixesOtherKeys(call: CallExpression): boolean {
   const { commands } = fileOf(call).facts();
   const own = commands.find(({ op, call: sent, keys: [key] }) => {
-    const map = op === 'del' && key && findMappedList(key)?.map;
-    return map && (sent === call || map === call);
+    return (
+      op === 'del' && key && (sent === call ? findListParameter(key) : findMappedList(key)?.map === call)
+    );
   });
   const acquires = commands.filter(({ options }) => options.nx);
   return !!own && acquires.length > 0 && acquires.every((one) => isSentForOtherKeys([own.call], [one.call]));

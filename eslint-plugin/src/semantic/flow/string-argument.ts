@@ -19,12 +19,12 @@ import {
 } from '../syntax/ast.js';
 import { argumentOfJson, qualifiedNameOf, TYPE_TESTS } from '../effects/built-ins.js';
 import { targetOf } from '../resolution/definitions.js';
-import { resolve } from '../resolution/values.js';
-import { parametersOf, patternOf, senderOf } from '../syntax/functions.js';
+import { dropsOnlyEmpty } from '../strings/builders.js';
+import { isInvocation, parametersOf, patternOf, senderOf, type Invocation } from '../syntax/functions.js';
 import { conditionsOf, isEquality, type Condition } from './reply-uses.js';
 import { fileOf } from '../sources.js';
 import { logCallAround } from './trace.js';
-import { bindingOf, gainsElements, readsOf, writesOf } from '../syntax/variables.js';
+import { bindingOf, readsOf, writesOf } from '../syntax/variables.js';
 
 type Form = 'list' | 'string';
 
@@ -56,25 +56,6 @@ export function findStringArgument(expression: Node): (StringArgument & { readon
   return null;
 }
 
-/** For `keys.map(addPrefix)`, the parameter that has the list, and that call. */
-export function findMappedList(expression: Node): (StringArgument & { readonly map: CallExpression }) | null {
-  const map = resolve(expression);
-  const list = map.type === 'CallExpression' && calleeName(map) === 'map' && calledOn(map);
-  const argument = list && findStringArgument(list);
-  return argument && bindingOf(list) === argument.variable ? { ...argument, map } : null;
-}
-
-/** For the `key` of `for (const key of keys)`, the parameter that has the list. */
-export function findIteratedList(expression: Node): StringArgument | null {
-  const declarator = bindingOf(unwrap(expression))?.identifiers[0]?.parent;
-  if (declarator?.type !== 'VariableDeclarator' || declarator.parent.kind !== 'const') return null;
-  const loop = declarator.parent.parent;
-  if (loop.type !== 'ForOfStatement') return null;
-  const argument = findStringArgument(loop.right);
-  const list = bindingOf(loop.right);
-  return list === argument?.variable && !gainsElements(list) ? argument : null;
-}
-
 /** Null for an expression that may yield anything else. */
 export function formOf(expression: Node, argument: StringArgument): Form | null {
   const node = unwrap(expression);
@@ -103,12 +84,19 @@ export function formOf(expression: Node, argument: StringArgument): Form | null 
         ? 'list'
         : null;
     }
+    case 'NewExpression':
     case 'CallExpression':
-      return formOfCall(node, argument);
+      if (copiesList(node))
+        return node.arguments[0] && formOf(node.arguments[0], argument) === 'list' ? 'list' : null;
+      return node.type === 'CallExpression' ? formOfCall(node, argument) : null;
     default:
       return null;
   }
 }
+
+/** `new Set(keys)` and `Array.from(keys)` */
+export const copiesList = ({ callee, arguments: args }: Invocation): boolean =>
+  args.length === 1 && ['Array.from', 'Set'].includes(qualifiedNameOf(callee) ?? '');
 
 function formOfCall(call: CallExpression, argument: StringArgument): Form | null {
   const [receiver, name, [first, second]] = [calledOn(call), calleeName(call), call.arguments];
@@ -116,6 +104,8 @@ function formOfCall(call: CallExpression, argument: StringArgument): Form | null
     const form = receiver && formOf(receiver, argument);
     return name === (form === 'list' ? 'flat' : 'toString') ? form : null;
   }
+  if (name === 'filter' && receiver && dropsOnlyEmpty(first))
+    return formOf(receiver, argument) === 'list' ? 'list' : null;
   const form = second ? null : formOf(first, argument);
   if (form && name === 'concat' && receiver?.type === 'ArrayExpression')
     return receiver.elements.length === 0 ? 'list' : null;
@@ -240,11 +230,12 @@ function onlyInspects(read: Node): boolean {
   const { parent } = read;
   if (parent?.type === 'MemberExpression')
     return (
-      ['flat', 'join', 'length', 'map'].includes(propertyName(parent) ?? '') &&
+      ['filter', 'flat', 'forEach', 'join', 'length', 'map', 'slice'].includes(propertyName(parent) ?? '') &&
       !['AssignmentExpression', 'UpdateExpression'].includes(parent.parent.type)
     );
   return (
     ['ForOfStatement', 'SpreadElement', 'TemplateLiteral', 'UnaryExpression'].includes(parent?.type ?? '') ||
+    (isInvocation(parent) && copiesList(parent)) ||
     (parent?.type === 'CallExpression' && isSentAsKeys(parent)) ||
     !!logCallAround(read)
   );

@@ -19,6 +19,7 @@ import {
   asParameter,
   declaredParameterOf,
   hasSpreadArgument,
+  listOfItem,
   parametersOf,
   resultsOf,
   type Invocation,
@@ -59,9 +60,8 @@ export function evaluateString(expression: Node, stack: CallStack = [], reach = 
   if (source) return next(source.node, source.stack);
   // A list of one key is that key, both to DEL and as a string.
   const mayGrow = node.type === 'ArrayExpression' && node.parent.type !== 'CallExpression';
-  const [only, another] = (mayGrow ? null : listElements(node, stack, reach)) ?? [];
-  if (only && !another && !only.isOptional && only.node.type !== 'SpreadElement')
-    return next(only.node, only.stack);
+  const only = !mayGrow && findOnlyElement(node, stack, reach);
+  if (only) return next(only.node, only.stack);
   if (node.type === 'CallExpression') return evaluateBuiltIn(node, stack, next, reach);
   if (node.type !== 'MemberExpression') return [holeFor(node)];
   return [
@@ -161,6 +161,11 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | n
   return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
 }
 
+function findOnlyElement(list: Node, stack: CallStack, reach: Reach): Source | null {
+  const [only, another] = listElements(list, stack, reach) ?? [];
+  return only && !another && !only.isOptional && only.node.type !== 'SpreadElement' ? only : null;
+}
+
 function transformElements(call: CallExpression, stack: CallStack, reach: Reach): Element[] | null {
   const [name, list, [callback]] = [calleeName(call), calledOn(call), call.arguments];
   if (!list || !callback || callback.type === 'SpreadElement') return null;
@@ -230,6 +235,13 @@ function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): So
       constantOf(node, stack, reach)
     );
   if (node.type !== 'Identifier') return null;
+  const list = stack.length > 0 && listOfItem(node);
+  // A call of the stack binds the parameter of a callback that `listElements` has mapped.
+  const item =
+    list &&
+    !stack.some(({ callee }) => callee === asParameter(node)?.fn) &&
+    findOnlyElement(list, stack, reach);
+  if (item) return item;
   const variable = bindingOf(node);
   const written = variable && isReassigned(variable) ? findLastWrite(node) : 'argument';
   if (written && written !== 'argument') return { node: written, stack };

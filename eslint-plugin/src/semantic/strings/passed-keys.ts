@@ -9,9 +9,18 @@ import { isPublished } from '../../workspace/manifests.js';
 import type { FunctionNode, Node } from '../../support/types.js';
 import { memoize } from '../memoize.js';
 import { functionsAround } from '../syntax/ast.js';
-import { declaredParameterOf, isInvocation, parametersOf, patternOf } from '../syntax/functions.js';
+import {
+  asParameter,
+  declaredParameterOf,
+  isInvocation,
+  listOfItem,
+  parametersOf,
+  patternOf,
+} from '../syntax/functions.js';
 import { inputOf, type Input } from '../syntax/inputs.js';
-import { bindingOf } from '../syntax/variables.js';
+import { bindingOf, variableNamesIn } from '../syntax/variables.js';
+import { findIteratedList, findKeySource } from '../flow/key-lists.js';
+import { resolve } from '../resolution/values.js';
 import { callersOf } from '../resolution/references.js';
 import { commandAt, fileOf, findFile, nodesIn, trySearch } from '../sources.js';
 import { evaluateString, keyPatternOf, type CallStack, type Part } from './evaluate.js';
@@ -36,7 +45,7 @@ function findSupplied(parts: readonly Part[]): FunctionNode | undefined {
     const isRest = bindingOf(name)?.identifiers[0]?.parent.type === 'RestElement';
     const declared: Node | undefined = bindingOf(name)?.defs[0]?.node;
     return (
-      (declaredParameterOf(name) ?? inputOf(name))?.fn ??
+      ((listOfItem(name) && findIteratedList(name)) ?? declaredParameterOf(name) ?? inputOf(name))?.fn ??
       functionsAround(name).filter((fn) => isRest && fn === declared)
     );
   });
@@ -111,16 +120,27 @@ export function isSentForOtherKeys(command: readonly Node[], acquire: readonly N
   return acquired.length > 0 && !passed.some((one) => acquired.some((other) => mayMeet(one, other)));
 }
 
+/** What callers pass for the parameter that a key is made of. It stands in for a key that cannot be read, such as a hash or a list's item. */
+function listPassedArguments(key: Node): PassedKey[] {
+  const parameter =
+    findKeySource(key)?.variable.identifiers[0] ?? variableNamesIn(resolve(key)).find(asParameter);
+  return (parameter && trySearch(() => listPassedKeys(parameter))) ?? [];
+}
+
 /** True if the callers of a key's function pass it several keys, and no acquire beside the function or a caller gets one of them. */
 export const servesData: (key: Node) => boolean = memoize((key: Node) => {
-  const passed = trySearch(() => listPassedKeys(key)) ?? [];
+  const whole = trySearch(() => listPassedKeys(key)) ?? [];
+  const isRead = whole.some(({ pattern }) => pattern !== null);
+  const passed = isRead ? whole : listPassedArguments(key);
   const called = passed.filter(({ place }) => isInvocation(place));
   if (new Set(called.map(({ pattern }) => pattern)).size < 2 || !called.some(isDataKey)) return false;
   const acquired = [...new Set([key, ...called.map(({ place }) => place)].map(fileOf))]
     .flatMap((file) => file.facts().commands)
     .filter(({ options }) => options.nx)
     .flatMap(({ call, keys }) =>
-      listKeysOfCommand([call]).flatMap(({ pattern }) => pattern ?? keys.flatMap(readOwnText)),
+      [...listKeysOfCommand([call]), ...(isRead ? [] : keys.flatMap(listPassedArguments))].flatMap(
+        ({ pattern }) => pattern ?? keys.flatMap(readOwnText),
+      ),
     );
   return called.some((one) => isDataKey(one) && acquired.every((other) => areDifferent(one.pattern, other)));
 }, false);

@@ -6,7 +6,8 @@ import { once } from '../../support/once.js';
 import type { CallExpression, FunctionNode, NewExpression, Node, Variable } from '../../support/types.js';
 import { targetOf, valuesOf } from '../resolution/definitions.js';
 import { memoize } from '../memoize.js';
-import { bindingOf, isReassigned, readsOf, readsOfName, variableNamesIn } from './variables.js';
+import { commandsIn } from '../sources.js';
+import { bindingOf, isReassigned, readsOf, readsOfName, variableNamesIn, writesOf } from './variables.js';
 
 export type Invocation = CallExpression | NewExpression;
 
@@ -76,8 +77,9 @@ export function listChain(start: Node): CallExpression[] {
   return next ? [next, ...listChain(next)] : [];
 }
 
+const VISITS_ITEMS = /^(?:map|flatMap|forEach|filter|some|every)$/;
 /** Methods of arrays and promises. */
-const RUNS_CALLBACK = /^(?:map|flatMap|forEach|filter|some|every|then|catch|finally)$/;
+const RUNS_CALLBACK = new RegExp(`${VISITS_ITEMS.source}|^(?:then|catch|finally)$`);
 const RETRY_PACKAGES = new Set([
   'async-retry',
   'exponential-backoff',
@@ -127,7 +129,30 @@ export function activationOf(node: Node): Node {
   );
 }
 
-/** The function that sends a key, apart from a promise's executor, and from the callback of `pool.use((client) => client.del(key))`. */
+/** The list whose items, or parts of them, a name takes: the `seats` of `for (const { id } of seats)` and of `seats.map((seat) => …)`. */
+export function findLoopList(name: Node): Node | null {
+  const parameter = asParameter(name);
+  if (parameter) return parameter.index === 0 ? listOfCallback(parameter.fn) : null;
+  const loop = bindingOf(name)?.defs[0]?.parent?.parent;
+  return loop?.type === 'ForOfStatement' ? loop.right : null;
+}
+
+/** The same for a name that holds each item itself, unchanged. */
+export function listOfItem(name: Node): Node | null {
+  const variable = bindingOf(name);
+  const isPart = /Pattern$|^Property$|^RestElement$/.test(variable?.identifiers[0]?.parent.type ?? '');
+  return variable && !isPart && writesOf(variable).length < 2 ? findLoopList(name) : null;
+}
+
+const listOfCallback = ({ parent }: FunctionNode): Node | null =>
+  parent.type === 'CallExpression' && VISITS_ITEMS.test(calleeName(parent) ?? '')
+    ? (calledOn(parent) ?? null)
+    : null;
+
+/**
+ * The function that sends a key, apart from a promise's executor, from the callback of `pool.use((client) => client.del(key))`, and from
+ * that of `keys.map((key) => client.del(key))`.
+ */
 export function senderOf(key: Node): FunctionNode | null {
   const declaresKey = (fn: Node | null): boolean =>
     variableNamesIn(key).some((name) => bindingOf(name)?.scope.variableScope.block === fn);
@@ -138,7 +163,10 @@ export function senderOf(key: Node): FunctionNode | null {
     (replyNode(fn.parent).type === 'AwaitExpression' || isResult(listChain(fn.parent).at(-1) ?? fn.parent));
   const isExecutor = (fn: FunctionNode): boolean => fn.parent.type === 'NewExpression' && runsInPlace(fn);
   const fn = functionOf(key);
-  return fn && (isLent(fn) || isExecutor(fn)) && declaresKey(functionOf(fn)) ? functionOf(fn) : fn;
+  const sender = fn && (isLent(fn) || isExecutor(fn)) && declaresKey(functionOf(fn)) ? functionOf(fn) : fn;
+  // A callback with several commands is a request of its own.
+  const list = sender && listOfCallback(sender);
+  return (list && commandsIn(sender).length < 2 ? senderOf(list) : null) ?? sender;
 }
 
 /** True if a `catch` clause or a rejection handler in the same activation sees the call's error. */

@@ -10,11 +10,11 @@ import {
   withCallers,
   type Site,
 } from '../../../project/description/sites/index.js';
-import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.js';
+import { keyAt } from '../../../project/description/sites/same-key.js';
 import { isSharedState } from '../../../project/description/sites/shared-state.js';
-import { calledOn, functionOf, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { functionOf, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, asParameter, parametersOf } from '../../../semantic/syntax/functions.js';
+import { activationOf, findLoopList, parametersOf } from '../../../semantic/syntax/functions.js';
 import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { callersOf } from '../../../semantic/resolution/references.js';
@@ -135,16 +135,10 @@ export function listRecords(site: Site): Node[] {
   const follow = (expression: Node): Node[] => {
     const node = unwrap(expression);
     if (node.type === 'MemberExpression') return [unwrap(node.object), ...follow(node.object)];
-    const list = isLoopItem({ node }) ? findIteratedList(node) : null;
+    const list = findLoopList(node);
     return list ? follow(list) : [];
   };
   return keyAt(site).flatMap((part) => ('hole' in part ? follow(part.node) : []));
-}
-
-function findIteratedList(item: Node): Node | null {
-  const around = asParameter(item)?.fn.parent ?? bindingOf(item)?.defs[0]?.parent?.parent;
-  if (around?.type === 'CallExpression') return calledOn(around) ?? null;
-  return around?.type === 'ForOfStatement' ? around.right : null;
 }
 
 /** The reads of a record's field with one of these names, also in the functions that are given the record. */

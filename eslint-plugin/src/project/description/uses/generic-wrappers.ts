@@ -16,10 +16,9 @@ import {
 } from '../../../semantic/syntax/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.js';
 import { commandsIn } from '../../../semantic/sources.js';
+import { findListParameter } from '../../../semantic/flow/key-lists.js';
 import {
   argumentOfSerialiser,
-  findIteratedList,
-  findMappedList,
   findStringArgument,
   isSkipped,
   type StringArgument,
@@ -104,7 +103,7 @@ export function unpackKey(key: Node): Node {
  */
 export function findVaryingArgument(key: Node, call: Invocation): Node | null {
   const { arguments: args } = call;
-  const list = findMappedList(key) ?? findIteratedList(key);
+  const list = findListParameter(key);
   if (list) return argumentFor(list, call);
   const parts = listKeyParameters(key).flatMap((index) => args[index] ?? []);
   if (parts.length === 0) return args[0] ?? key;

@@ -12,13 +12,8 @@ import { getsAcquiredKey } from '../../../../project/description/sites/same-key.
 import { keyParameterOf } from '../../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { isPure } from '../../../../semantic/effects/purity.js';
-import {
-  branchOf,
-  findIteratedList,
-  findMappedList,
-  formOf,
-  type StringArgument,
-} from '../../../../semantic/flow/string-argument.js';
+import { findIteratedList, findMappedList } from '../../../../semantic/flow/key-lists.js';
+import { branchOf, formOf, type StringArgument } from '../../../../semantic/flow/string-argument.js';
 import { logCallAround } from '../../../../semantic/flow/trace.js';
 import { commandsIn, isTypeScript, nodesIn, textOf } from '../../../../semantic/sources.js';
 import { parametersOf } from '../../../../semantic/syntax/functions.js';
@@ -71,11 +66,12 @@ export function matchListParameter(
   const map = findMappedList(key)?.map;
   const isIterated = !!findIteratedList(key);
   const getsList = isRest || !!findPassedList(use);
+  // The wrapper makes a list of the one key by itself.
+  if (isIterated && !getsList) return passesOneString(use, site) ? null : decline('severalKeys', use.call);
   const type = typeOf(parameter);
   const takesList =
     getsList ||
     !!map ||
-    isIterated ||
     commandsIn(fn).length > 1 ||
     formOf(key, given) === 'list' ||
     (isTypeScript(key) ? !!type && mayHaveType(key, 'object') : mayBeList(key));

@@ -283,10 +283,11 @@ function matchRelative(
 ): Relative {
   const { fn, kind, position, oneKey } = implementation;
   const declaration = findWrapperDeclaration(fn, call);
+  if (kind === 'forwards' && parametersOf(fn).at(-1)?.type === 'RestElement') decline('severalKeys', fn);
   // A stand-in's copy ignores the token, so it cannot replace a check.
   const fits =
     kind === 'forwards'
-      ? takesToken(fn, call) && parametersOf(fn).at(-1)?.type !== 'RestElement'
+      ? takesToken(fn, call)
       : !use.guard &&
         (parametersOf(fn).length <= position || tokenPositionOf(fn) >= position) &&
         fn.params.every((one) => one.type !== 'RestElement' || one === oneKey?.parameter);
