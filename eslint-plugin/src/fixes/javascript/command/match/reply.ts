@@ -1,14 +1,15 @@
 /** Decides where the atomic call goes, so that the code does with its outcome what it did with the reply of the DEL or EXPIRE. */
 import { contains } from 'lockproof-engine/syntax';
 import { onlyReadOf } from '../../../../project/description/uses/check-branches.js';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
+import { calleeName, functionOf } from '../../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
-import { isErrorHandled, resultsOf } from '../../../../semantic/syntax/functions.js';
+import { chainedCall, isErrorHandled, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { findCallers } from '../../../../semantic/resolution/references.js';
 import { isDropped, widenTest, type Test } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn } from '../../../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf } from '../../../../semantic/sources.js';
 import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/syntax/statements.js';
+import { readsOfName } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { decline } from '../../../plan/draft.js';
@@ -23,8 +24,15 @@ export interface ReplyRead {
 export type ReplyUse =
   /** Nothing reads the reply, and the command's statement is replaced. */
   | { readonly kind: 'unread'; readonly statement: Node }
-  /** The promise is passed on, chained or not awaited. `conditional` is the statement that gets the precondition. */
-  | { readonly kind: 'promise'; readonly isRead: boolean; readonly conditional: Node | null }
+  /** The promise is passed on, chained or not awaited. */
+  | {
+      readonly kind: 'promise';
+      readonly isRead: boolean;
+      /** The statement that gets the precondition. */
+      readonly conditional: Node | null;
+      /** A `.then((count) => count > 0)`, which the outcome replaces. */
+      readonly test: Test | null;
+    }
   /** The reply is read within an expression that cannot move. */
   | { readonly kind: 'inline'; readonly read: ReplyRead }
   /** The outcome is declared above the statement, or in its place if that only declares the reply. */
@@ -51,10 +59,28 @@ export function matchReply(
   const isRead = !facts.isUnread && !isDropped(call);
   const mayAwait = isAwaited || (isReturned && !isErrorHandled(call));
   if (!mayAwait || (handlesLoss ? !statement : !isRead))
-    return { kind: 'promise', isRead, conditional: facts.isConditional ? findOwnStatement(call) : null };
+    return {
+      kind: 'promise',
+      isRead,
+      conditional: facts.isConditional ? findOwnStatement(call) : null,
+      test: isRead ? findChainedTest(call) : null,
+    };
   const node = (statement && onlyReadOf(reply)) ?? reply;
   const read = { node, test: widenTest(node) };
   return statement ? { kind: 'declared', statement, read } : { kind: 'inline', read };
+}
+
+function findChainedTest(call: CallExpression): Test | null {
+  const next = chainedCall(call);
+  const [callback, onError] = next && calleeName(next) === 'then' ? next.arguments : [];
+  if (!next || onError || callback?.type !== 'ArrowFunctionExpression') return null;
+  const [read] = readsOfName(callback.params[0]);
+  const test = read && read !== callback.body && widenTest(read);
+  const hasComment =
+    sourceOf(next).getCommentsInside(next).length > sourceOf(call).getCommentsInside(call).length;
+  return test && test.node === callback.body && !hasComment
+    ? { node: next, isPositive: test.isPositive }
+    : null;
 }
 
 function findOwnStatement(call: CallExpression): Node {

@@ -163,14 +163,16 @@ function replaceOwnStatement(rewriting: Rewriting, statement: Node): DraftEdit[]
 
 function rewritePromise(
   rewriting: Rewriting,
-  { isRead, conditional }: Extract<ReplyUse, { kind: 'promise' }>,
+  { isRead, conditional, test }: Extract<ReplyUse, { kind: 'promise' }>,
 ): DraftEdit[] {
   const { call, atomic, precondition, onLoss, flag, replies } = rewriting;
   const converted = hasSameReply(rewriting) ? onLoss && flag : `${flag} ? ${replies.join(' : ')}`;
-  const result = isRead ? converted : null;
+  const truth = atomic.isBoolean ? flag : `Boolean(${flag})`;
+  const result = test ? (test.isPositive ? truth : `!${flag}`) : isRead ? converted : null;
+  const body = result && (test ? result : `(${result})`);
   const type = isTypeScript(call) && !atomic.recordsLoss ? ': unknown' : '';
   const parameter = atomic.outcome ? `({ ${flag} }) =>` : `(${flag}${type}) =>`;
-  const head = onLoss ? `${parameter} {` : result && `${parameter} (${result}));`;
+  const head = onLoss ? `${parameter} {` : body && `${parameter} ${body});`;
   const written = atomic.code;
   // A call that is itself broken ends in a short line.
   const breaksChain =
@@ -183,10 +185,10 @@ function rewritePromise(
         ifStatement(call, `!${flag}`, onLoss, breaksChain ? 2 : 1),
         ...(result ? [`return ${result};`] : []),
       )
-    : result && `${parameter} (${result})`;
+    : body && `${parameter} ${body}`;
   const then = callback ? `.then(${callback})` : '';
   // A chain that was broken over lines continues after the new call, as that is laid out.
-  const last = atomic.emptyCatch ?? call;
+  const last = test?.node ?? atomic.emptyCatch ?? call;
   const next = sourceOf(call).getTokenAfter(last, { includeComments: true });
   const dot = next?.value === '.' ? next : null;
   const code = breaksChain ? lines(written, indent(then), ...(dot ? [indent('')] : [])) : written + then;
