@@ -53,22 +53,30 @@ function findSupplied(parts: readonly Part[]): FunctionNode | undefined {
   return functions.find((fn) => !names.includes(fn));
 }
 
-/** The key as each caller completes it. The search goes on through the callers that add no text to it. */
-function listPassedKeys(key: Node, stack: CallStack = [], levels = MAX_LEVELS): PassedKey[] {
+/**
+ * The key as each caller completes it. The search goes on through the callers that add no text to it.
+ * @param searched the functions whose callers have led here. A builder that cannot be read leaves their parameter in the key.
+ */
+function listPassedKeys(
+  key: Node,
+  stack: CallStack = [],
+  searched: readonly FunctionNode[] = [],
+): PassedKey[] {
   const parts = evaluateString(key, stack);
   const [fn, place] = [findSupplied(parts), stack.at(-1) ?? key];
   if (!fn)
     return [
-      { pattern: countLiterals(parts) > 0 && levels === MAX_LEVELS ? keyPatternOf(parts) : null, place },
+      { pattern: countLiterals(parts) > 0 && searched.length === 0 ? keyPatternOf(parts) : null, place },
     ];
-  if (levels === 0 || !findFile(fn)) return [{ pattern: null, place }];
+  if (searched.length === MAX_LEVELS || searched.includes(fn) || !findFile(fn))
+    return [{ pattern: null, place }];
   const { calls, escape, isExported } = callersOf(fn);
   const hasUnseenCaller = !!escape || calls.length === 0 || (isExported && isPublished(fileOf(fn).path));
   const passed = calls.flatMap((call) => {
     const completed = evaluateString(key, [...stack, call]);
     return countLiterals(completed) > countLiterals(parts)
       ? { pattern: keyPatternOf(completed), place: call }
-      : listPassedKeys(key, [...stack, call], levels - 1);
+      : listPassedKeys(key, [...stack, call], [...searched, fn]);
   });
   return hasUnseenCaller ? [...passed, { pattern: null, place: fn }] : passed;
 }
