@@ -199,6 +199,13 @@ export async function discard(...names: string[]): Promise<number> {
   return counts.reduce((sum, count) => sum + count, 0);
 }`,
   },
+  'counts that an async callback awaits': {
+    code: `${INSERT}
+export async function discard(...keys: string[]): Promise<number> {
+  const counts = await Promise.all(keys.map(async (key) => await redis.del(key)));
+  return counts.reduce((sum, count) => sum + count, 0);
+}`,
+  },
   'a loop over one key or a list': {
     code: `${INSERT}
 export async function discard(keys: string | string[]) {

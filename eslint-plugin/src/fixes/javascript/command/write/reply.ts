@@ -6,7 +6,8 @@
  */
 import { contains } from 'lockproof-engine/syntax';
 import { handlesLoss } from '../../../../project/description/uses/check-branches.js';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
+import { functionOf, functionsAround } from '../../../../semantic/syntax/ast.js';
+import { listOfItem } from '../../../../semantic/syntax/functions.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
 import { isCondition } from '../../../../semantic/flow/reply-uses.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
@@ -102,11 +103,19 @@ export function writeReply(form: ReplyUse, rewriting: Rewriting): DraftEdit[] {
 
 const yieldsBoolean = ({ atomic, precondition }: Rewriting): boolean => !!atomic.isBoolean && !precondition;
 
+/** TypeScript would take the counts of a `map` for a list of `0 | 1`, which `reduce` cannot sum. */
+function writeOldReply({ call, replies, precondition }: Rewriting, outcome: string): string {
+  const isInList = functionsAround(call).some(({ params: [item] }) => item && listOfItem(item));
+  return isInList && isTypeScript(call) && replies[0] === '1' && !precondition
+    ? `Number(${outcome})`
+    : `${outcome} ? ${replies.join(' : ')}`;
+}
+
 function replaceRead(rewriting: Rewriting, { node, test }: ReplyRead, outcome: string): DraftEdit {
   if (test.node === node && !isCondition(node) && rewriting.replies[0] !== 'true')
     return hasSameReply(rewriting)
       ? replace(node, outcome)
-      : replaceOperand(node, `${outcome} ? ${rewriting.replies.join(' : ')}`);
+      : replaceOperand(node, writeOldReply(rewriting, outcome));
   const truth = yieldsBoolean(rewriting) || isCondition(test.node) ? outcome : `Boolean(${outcome})`;
   return replaceRange(node, withParentheses(test.node), test.isPositive ? truth : `!${outcome}`);
 }
@@ -165,8 +174,8 @@ function rewritePromise(
   rewriting: Rewriting,
   { isRead, conditional, test }: Extract<ReplyUse, { kind: 'promise' }>,
 ): DraftEdit[] {
-  const { call, atomic, precondition, onLoss, flag, replies } = rewriting;
-  const converted = hasSameReply(rewriting) ? onLoss && flag : `${flag} ? ${replies.join(' : ')}`;
+  const { call, atomic, precondition, onLoss, flag } = rewriting;
+  const converted = hasSameReply(rewriting) ? onLoss && flag : writeOldReply(rewriting, flag);
   const truth = atomic.isBoolean ? flag : `Boolean(${flag})`;
   const result = test ? (test.isPositive ? truth : `!${flag}`) : isRead ? converted : null;
   const body = result && (test ? result : `(${result})`);
