@@ -93,7 +93,7 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
     const command = file.facts().commandOf.get(call);
     return call.arguments.flatMap(flattenArgument).flatMap((argument) => {
       const pattern = evaluate(keyYieldedBy(argument, reach));
-      if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern || prefixesOtherKeys(call)) return [];
+      if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern || isInListDeleteOfCache(call)) return [];
       return describeCall(call, command?.keys.includes(argument) ? command : null)
         .filter(() => !command || !comparesTracedToken(command, tracedCalls))
         .map((each): [string, Use | Gap] => [pattern, each]);
@@ -115,7 +115,7 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
 }
 
 /** True within a store's DEL of a list, such as `del(keys.map(addPrefix))`, that only a cache calls. No run has a list of keys for it. */
-function prefixesOtherKeys(call: CallExpression): boolean {
+function isInListDeleteOfCache(call: CallExpression): boolean {
   const { commands } = fileOf(call).facts();
   const own = commands.find(({ op, call: sent, keys: [key] }) => {
     return (

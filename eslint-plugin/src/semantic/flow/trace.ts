@@ -20,6 +20,7 @@ import {
   isInvocation,
   parametersOf,
   patternOf,
+  VISITS_ITEMS,
   type Invocation,
 } from '../syntax/functions.js';
 import { isLogCall } from '../effects/logging.js';
@@ -42,7 +43,7 @@ export interface Flow {
 
 const MAX_STEPS = 5_000;
 const MAX_CALL_DEPTH = 5;
-const ITERATES = /^(?:map|flatMap|forEach|filter|some|every|then)$/;
+const ITERATES = new RegExp(`${VISITS_ITEMS.source}|^then$`);
 const KEEPS_VALUE = new Set(['Array.from', 'Promise.all', 'Promise.resolve', 'Set', 'String', 'util.format']);
 const CONVERTS =
   /^(?:toString|join|sort|toSorted|reverse|slice|filter|flat|values|catch|finally|trim|toLowerCase)$/;

@@ -77,7 +77,7 @@ export function listChain(start: Node): CallExpression[] {
   return next ? [next, ...listChain(next)] : [];
 }
 
-const VISITS_ITEMS = /^(?:map|flatMap|forEach|filter|some|every)$/;
+export const VISITS_ITEMS = /^(?:map|flatMap|forEach|filter|some|every)$/;
 /** Methods of arrays and promises. */
 const RUNS_CALLBACK = new RegExp(`${VISITS_ITEMS.source}|^(?:then|catch|finally)$`);
 const RETRY_PACKAGES = new Set([
