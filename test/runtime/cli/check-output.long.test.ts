@@ -153,8 +153,7 @@ export const cancel = (seat, userId) => redis.call('DELIFEQ', 'seat:lock:' + sea
   expect((await checkJson(folder)).locks).toMatchObject([{ lifetime: 'hold' }, { lifetime: 'section' }]);
 });
 
-test('the report, --locks and the rule name an unread call, and give the same advice', async () => {
-  const code = `import { Redis } from 'ioredis';
+const UNREAD_CALL = `import { Redis } from 'ioredis';
 import { ensure } from 'guards';
 const redis = new Redis();
 const FREE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
@@ -163,15 +162,35 @@ export async function ship(id) {
   ensure(await redis.set('lock:' + id, token, 'PX', 8000, 'NX'));
   try { await dispatch(id); } finally { if (!(await redis.eval(FREE, 1, 'lock:' + id, token))) console.warn('lost'); }
 }`;
+
+test('the report, --locks and the rule name an unread call, and give the same advice', async () => {
   const config = JSON.stringify({ rules: { 'no-undecided-lock': 'error' } });
-  const folder = project([], { 'a.js': code });
-  const withRule = project([], { 'a.js': code, 'lockproof.config.json': config });
+  const folder = project([], { 'a.js': UNREAD_CALL });
+  const withRule = project([], { 'a.js': UNREAD_CALL, 'lockproof.config.json': config });
   for (const { stdout } of [await check(folder), await check(folder, '--locks'), await check(withRule)]) {
     const text = stdout.replaceAll(/\s+/g, ' ');
     expect(text).toContain('Cannot tell whether `ensure()` stops a request that did not get the lock');
     expect(text).toContain('Test the reply of the acquire in your own code');
     expect(text).not.toContain('lockproof: lock');
   }
+});
+
+test("an undecided lock's sentence names only a position that its heading does not", async () => {
+  const unreadOptions = UNREAD_CALL.replace('{ ensure }', '{ options }')
+    .replace(/ensure\((await .*)\);/, 'if (!($1)) return;')
+    .replace("'PX', 8000, 'NX'", "'NX', ...options");
+  const { stdout } = await check(project([], { 'a.js': unreadOptions }));
+  expect(stdout).toContain('a.js:7:15  undecided');
+  expect(stdout).toContain('contain NX and a TTL.');
+  expect((await check(project([], { 'a.js': UNREAD_CALL }))).stdout).toContain('get the lock (a.js:7:3).');
+});
+
+test('a doubt that a comment has accepted says so', async () => {
+  const code = UNREAD_CALL.replace('  ensure(', '  // lockproof: lock\n  ensure(');
+  const { stdout } = await check(project([], { 'a.js': code }), '--locks');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
+    '~ Your `lockproof: lock` comment accepts this doubt: Cannot tell whether `ensure()` stops',
+  );
 });
 
 test('an undecided lock fails only on request, and shows the comment that settles it', async () => {

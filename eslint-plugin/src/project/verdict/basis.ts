@@ -29,11 +29,16 @@ function wordBasis(name: BasisName, language: keyof Text, site?: Node): string {
   return fill(BASES[name][language], { call: call[language] });
 }
 
+const ACCEPTED: Text = {
+  en: 'Your `lockproof: lock` comment accepts this doubt: ',
+  zh: '你的 `lockproof: lock` 注释已接受这个疑点：',
+};
+
 export const createBasis = (name: BasisName, place: Location, language: keyof Text, site?: Node): Basis => ({
   ...locationOf(place),
   kind: name,
   isAssumption: BASES[name].kind !== 'run',
-  message: wordBasis(name, language, site),
+  message: (BASES[name].kind === 'gap' ? ACCEPTED[language] : '') + wordBasis(name, language, site),
 });
 
 /** A helper that runs as an entry assumes these of its callers. The run of a caller shows the same obligations. */

@@ -55,7 +55,10 @@ export const describeSettling = (lock: Lock, { model, analyzer }: Run): string =
 export const describeDoubt = (lock: Lock, run: Run): string =>
   (lock.keyPattern === null ? '' : `\`${nameLock(lock)}\`${run.texts.check.colon}`) + explainDoubt(lock, run);
 
+/** Names a position only if it is not the lock's own, which each format prints beside this sentence. */
 export function explainDoubt(lock: Lock, { model, analyzer, texts: { check } }: Run): string {
   const { reason, place } = model.explainUndecided(lock, analyzer.setup.language);
-  return check.sentence(place ? check.withNote(reason, formatPosition(place)) : reason);
+  const own = locateLock(lock);
+  const isElsewhere = place && (!own || formatPosition(place) !== formatPosition(own));
+  return check.sentence(isElsewhere ? check.withNote(reason, formatPosition(place)) : reason);
 }
