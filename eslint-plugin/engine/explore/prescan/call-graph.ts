@@ -145,8 +145,10 @@ export function boundName(call: Node): string | null {
 export const MAP_METHODS: ReadonlySet<string> = new Set(['get', 'set', 'has', 'add', 'delete']);
 
 /** False if the call surely goes to another file's function, or leads to no lock. */
-export function mayCallLocal({ name, node }: ScannedCall): boolean {
+export function mayCallLocal({ name, node, enclosing }: ScannedCall): boolean {
   const { callee } = node;
+  // The outer layer of a store forwards to the method of its own name.
+  if (name === 'delete' && enclosing.some((region) => region.name === name)) return true;
   const isForeign =
     callee.type === 'MemberExpression' && unwrapExpression(callee.object).type !== 'ThisExpression';
   return !(isForeign && MAP_METHODS.has(name)) && !sendsDataCommand(node);

@@ -73,3 +73,7 @@ export function findIteratedList(key: Node): StringArgument | null {
   const [list, another] = listLoops(key);
   return list && !another ? findList(list) : null;
 }
+
+/** The `keys` of `...keys`. Any other argument stays as it is. */
+export const withoutSpread = (argument: Node): Node =>
+  argument.type === 'SpreadElement' ? argument.argument : argument;

@@ -136,13 +136,7 @@ function joinElements(
 /** The elements of an array literal or of a rest parameter, also after `filter` and `map`. Null for any other list. */
 function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | null {
   if (list.type === 'CallExpression') return transformElements(list, stack, reach);
-  if (list.type === 'ArrayExpression')
-    return list.elements.flatMap((node) => {
-      if (!node) return [];
-      return (
-        (node.type === 'SpreadElement' ? listElements(node.argument, stack, reach) : null) ?? { node, stack }
-      );
-    });
+  if (list.type === 'ArrayExpression') return expandSpreads(list.elements, stack, reach);
   const variable = bindingOf(list);
   // A second read could add an element.
   const value = variable && readsOf(variable).length === 1 ? soleValueOf(list) : null;
@@ -152,14 +146,22 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | n
   )
     return listElements(value, stack, reach);
   const passed = variable && stack.length > 0 && asParameter(list) && stepBack(list, stack, 0, reach);
-  if (passed && passed.node.type === 'ArrayExpression' && !gainsElements(variable))
+  if (passed && passed.stack.length < stack.length && !gainsElements(variable))
     return listElements(passed.node, passed.stack, reach);
   const rest = variable?.identifiers[0]?.parent;
   const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
   const level = fn ? stack.findIndex((call) => enters(call, fn, reach)) : -1;
   const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
-  return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
+  return collected ? expandSpreads(collected, stack.slice(level + 1), reach) : null;
 }
+
+const expandSpreads = (nodes: readonly (Node | null)[], stack: CallStack, reach: Reach): Element[] =>
+  nodes.flatMap((node) => {
+    if (!node) return [];
+    return (
+      (node.type === 'SpreadElement' ? listElements(node.argument, stack, reach) : null) ?? { node, stack }
+    );
+  });
 
 function findOnlyElement(list: Node, stack: CallStack, reach: Reach): Source | null {
   const [only, another] = listElements(list, stack, reach) ?? [];
@@ -177,6 +179,7 @@ function transformElements(call: CallExpression, stack: CallStack, reach: Reach)
       const isEmpty = isEmptyElement(element, reach);
       return isEmpty ? [] : { ...element, ...(isEmpty === null && { isOptional: true }) };
     });
+  if (elements.some(({ node }) => node.type === 'SpreadElement')) return null;
   // Each element is read as the call `callback(element)`. The callback may also use the parameters around the list.
   return elements.map((element) => ({
     ...element,

@@ -4,6 +4,7 @@
  */
 import { compareKeys } from 'lockproof-engine';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
+import { contains, functionName } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { isPublished } from '../../workspace/manifests.js';
 import type { FunctionNode, Node } from '../../support/types.js';
@@ -19,7 +20,8 @@ import {
 } from '../syntax/functions.js';
 import { inputOf, type Input } from '../syntax/inputs.js';
 import { bindingOf, variableNamesIn } from '../syntax/variables.js';
-import { findIteratedList, findKeySource } from '../flow/key-lists.js';
+import { findForwardedCommand } from '../flow/forwarded-command.js';
+import { findIteratedList, findKeySource, withoutSpread } from '../flow/key-lists.js';
 import { resolve } from '../resolution/values.js';
 import { callersOf } from '../resolution/references.js';
 import { commandAt, fileOf, findFile, nodesIn, trySearch } from '../sources.js';
@@ -50,11 +52,21 @@ function findSupplied(parts: readonly Part[]): FunctionNode | undefined {
     );
   });
   // The parameter of a callback in the key, as in `ids.map((id) => prefix + id)`, gets nothing from a caller.
-  return functions.find((fn) => !names.includes(fn));
+  const supplied = functions.filter((fn) => !names.includes(fn));
+  // A factory's parameter is the same for all calls of the function that it makes.
+  return supplied.find((fn) => !supplied.some((other) => other !== fn && contains(fn, other)));
 }
 
+/** The function that hands a parameter of its own to this call. A list or a choice cannot be read until its callers are known too. */
+const findForwarder = (call: Node): FunctionNode | undefined =>
+  (isInvocation(call) ? call.arguments : []).flatMap((one) => findKeySource(withoutSpread(one)) ?? [])[0]?.fn;
+
+const isOuterLayer = (caller: FunctionNode | undefined, fn: FunctionNode): boolean =>
+  !!caller && !!functionName(fn) && functionName(caller) === functionName(fn);
+
 /**
- * The key as each caller completes it. The search goes on through the callers that add no text to it.
+ * The key as each caller completes it. The search goes on through the callers that add no text to it, and through those of the same
+ * name, which are outer layers of one store.
  * @param searched the functions whose callers have led here. A builder that cannot be read leaves their parameter in the key.
  */
 function listPassedKeys(
@@ -63,7 +75,8 @@ function listPassedKeys(
   searched: readonly FunctionNode[] = [],
 ): PassedKey[] {
   const parts = evaluateString(key, stack);
-  const [fn, place] = [findSupplied(parts), stack.at(-1) ?? key];
+  const [supplied, place] = [findSupplied(parts), stack.at(-1) ?? key];
+  const fn = supplied && searched.includes(supplied) ? (findForwarder(place) ?? supplied) : supplied;
   if (!fn)
     return [
       { pattern: countLiterals(parts) > 0 && searched.length === 0 ? keyPatternOf(parts) : null, place },
@@ -74,9 +87,12 @@ function listPassedKeys(
   const hasUnseenCaller = !!escape || calls.length === 0 || (isExported && isPublished(fileOf(fn).path));
   const passed = calls.flatMap((call) => {
     const completed = evaluateString(key, [...stack, call]);
-    return countLiterals(completed) > countLiterals(parts)
-      ? { pattern: keyPatternOf(completed), place: call }
-      : listPassedKeys(key, [...stack, call], [...searched, fn]);
+    const searchOn = (): PassedKey[] => listPassedKeys(key, [...stack, call], [...searched, fn]);
+    if (countLiterals(completed) <= countLiterals(parts)) return searchOn();
+    const own = { pattern: keyPatternOf(completed), place: call };
+    return isOuterLayer(findSupplied(completed), fn)
+      ? searchOn().map((one) => (one.pattern === null ? own : one))
+      : own;
   });
   return hasUnseenCaller ? [...passed, { pattern: null, place: fn }] : passed;
 }
@@ -135,14 +151,19 @@ function listPassedArguments(key: Node): PassedKey[] {
   return (parameter && trySearch(() => listPassedKeys(parameter))) ?? [];
 }
 
-/** True if the callers of a key's function pass it several keys, and no acquire beside the function or a caller gets one of them. */
+/**
+ * True if the callers of a key's function pass it several keys, and no acquire beside the command or a caller gets one of them.
+ * @param key the key of a command, or an argument that is forwarded to one
+ */
 export const servesData: (key: Node) => boolean = memoize((key: Node) => {
-  const whole = trySearch(() => listPassedKeys(key)) ?? [];
+  const forwarded = findForwardedCommand(key);
+  const sent = forwarded?.command.keys[0] ?? key;
+  const whole = trySearch(() => listPassedKeys(sent, forwarded ? [forwarded.call] : [])) ?? [];
   const isRead = whole.some(({ pattern }) => pattern !== null);
   const passed = isRead ? whole : listPassedArguments(key);
   const called = passed.filter(({ place }) => isInvocation(place));
   if (new Set(called.map(({ pattern }) => pattern)).size < 2 || !called.some(isDataKey)) return false;
-  const acquired = [...new Set([key, ...called.map(({ place }) => place)].map(fileOf))]
+  const acquired = [...new Set([sent, key, ...called.map(({ place }) => place)].map(fileOf))]
     .flatMap((file) => file.facts().commands)
     .filter(({ options }) => options.nx)
     .flatMap(({ call, keys }) =>

@@ -1,0 +1,37 @@
+/** Finds the command behind the outer layer of a store: the DEL that `drop(key) { return adapter.drop(key); }` leads to. */
+import { contains } from 'lockproof-engine/syntax';
+import type { CallExpression, Node } from '../../support/types.js';
+import type { RedisCommand } from '../redis/commands.js';
+import { resolve } from '../resolution/values.js';
+import { targetsOf } from '../resolution/targets.js';
+import { commandsIn, nodesOfType } from '../sources.js';
+import { senderOf } from '../syntax/functions.js';
+import { bindingOf, readsOf, variableNamesIn } from '../syntax/variables.js';
+import { findKeySource, withoutSpread } from './key-lists.js';
+import { logCallAround } from './trace.js';
+
+export interface ForwardedCommand {
+  readonly call: CallExpression;
+  readonly command: RedisCommand;
+}
+
+/** Null unless the key is a call's argument, and its function hands that key to no other code. */
+export function findForwardedCommand(key: Node): ForwardedCommand | null {
+  const fn = senderOf(key);
+  if (!fn || commandsIn(fn).length > 0) return null;
+  const calls = nodesOfType(fn.body, 'CallExpression');
+  const call = calls.find((one) => one.arguments.map(withoutSpread).includes(key));
+  const made = resolve(key);
+  const isHandedElsewhere = (read: Node): boolean =>
+    !contains(key, read) &&
+    !contains(made, read) &&
+    !logCallAround(read) &&
+    calls.some((other) => other.arguments.some((one) => contains(one, read) && !contains(one, key)));
+  const sources = [
+    ...[key, made].flatMap(variableNamesIn).map(bindingOf),
+    findKeySource(key)?.variable,
+  ].flatMap((variable) => (variable?.scope.variableScope.block === fn ? variable : []));
+  if (!call || sources.length === 0 || sources.flatMap(readsOf).some(isHandedElsewhere)) return null;
+  const [command] = targetsOf(call).functions.flatMap(commandsIn);
+  return command ? { call, command } : null;
+}
