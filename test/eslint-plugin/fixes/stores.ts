@@ -3,18 +3,19 @@ import { draw } from '../../../scripts/quality/draw.js';
 import { manifest, type Files } from './fix-project.js';
 
 const TRAITS = {
-  name: ['del', 'discard', 'wipeEntry'],
+  name: ['del', 'delete', 'discard', 'wipeEntry'],
   keys: ['one', 'rest', 'list', 'checked list'],
   naming: ['as given', 'prefix', 'namespace', 'optional namespace'],
   sending: ['direct', 'pool', 'deadline', 'then', 'result object'],
-  declared: ['functions', 'class', 'interface'],
+  declared: ['functions', 'class', 'interface', 'two layers'],
   client: ['runtime', 'lua'],
 } as const;
 
 type Store = { readonly [Kind in keyof typeof TRAITS]: (typeof TRAITS)[Kind][number] };
 
-/** Nothing can follow a rest parameter, and a namespace is no part of a list. */
-const exists = ({ keys, naming }: Store) => keys === 'one' || !naming.includes('namespace');
+/** Nothing can follow a rest parameter, a namespace is no part of a list, and only a method can be called `delete`. */
+const exists = ({ name, keys, naming, declared }: Store) =>
+  (keys === 'one' || !naming.includes('namespace')) && (name !== 'delete' || declared !== 'functions');
 
 const listCombinations = () =>
   Object.entries(TRAITS).reduce<object[]>(
@@ -89,6 +90,16 @@ export function withDeadline<T>(reply: Promise<T>): Promise<T> {
 }
 `;
 
+/** A class whose methods hand all their arguments to the store. */
+function writeOuterLayer(heads: string[]) {
+  const methods = heads.map((head) => {
+    const call = head.replace(/\): Promise.*/, ')').replaceAll(/\??: [\w[\]]+/g, '');
+    return `  ${head} {\n    return this.adapter.${call};\n  }\n`;
+  });
+  const field = '  private readonly adapter = new RedisStore();\n';
+  return `class Cache {\n${[field, ...methods].join('\n')}}\n\nexport const store = new Cache();\n`;
+}
+
 function writeStore({ name, keys, naming, sending, declared }: Store) {
   const { parameter, before, key } = NAMING[naming];
   const list = naming === 'prefix' ? `keys.map((key) => ${key})` : 'keys';
@@ -120,6 +131,8 @@ function writeStore({ name, keys, naming, sending, declared }: Store) {
   const [type, clause, annotation] =
     declared === 'interface' ? [contract, ' implements Store', ': Store'] : ['', '', ''];
   const owner = `class RedisStore${clause} {\n${write('async', '  ')}}\n`;
+  if (declared === 'two layers')
+    return `${HEAD}\n${owner}\n${writeOuterLayer(methods.map(({ head }) => head))}`;
   return `${HEAD}\n${type}${owner}\nexport const store${annotation} = new RedisStore();\n`;
 }
 
@@ -160,6 +173,18 @@ const INSERT = `export async function insert(key: string, value: string, seconds
 }`;
 const DEL = `export async function del(key: string) {
   return redis.del(key);
+}`;
+
+const ADAPTER = `const adapter = {
+  async insert(key: string, value: string, seconds: number) {
+    return (await redis.set(key, value, 'EX', seconds, 'NX')) === 'OK';
+  },
+  async discard(keys: string[]) {
+    return redis.del(keys);
+  },
+};`;
+const FORWARD_INSERT = `export function insert(key: string, value: string, seconds: number) {
+  return adapter.insert(key, value, seconds);
 }`;
 
 /** Layouts that are tested once, and not in combination. */
@@ -241,6 +266,43 @@ export async function del(key: string) {
 }
 export async function delMany(keys: string[]) {
   return redis.del(keys);
+}`,
+  },
+  'a branch for lists, under a name that is no command': {
+    code: `${INSERT}
+export async function discard(key: string | string[]) {
+  if (Array.isArray(key)) return redis.del(...key);
+  return redis.del(key);
+}`,
+  },
+  'a rest parameter that is forwarded as a list': {
+    code: `${ADAPTER}
+${FORWARD_INSERT}
+export function discard(...keys: string[]) {
+  return adapter.discard(keys);
+}`,
+  },
+  'an outer layer that adds a prefix to each key': {
+    prefix: 'farm:',
+    code: `${ADAPTER}
+${FORWARD_INSERT.replace('insert(key,', 'insert(`farm:${key}`,')}
+export function discard(...keys: string[]) {
+  return adapter.discard(keys.map((key) => \`farm:\${key}\`));
+}`,
+  },
+  'an outer layer that forwards each key by itself': {
+    code: `${ADAPTER.replace('keys: string[]', 'key: string').replace('del(keys)', 'del(key)')}
+${FORWARD_INSERT}
+export async function discard(...keys: string[]) {
+  for (const key of keys) await adapter.discard(key);
+}`,
+  },
+  'an outer layer for one key or a list': {
+    code: `${ADAPTER.replace('discard', 'del')}
+${FORWARD_INSERT}
+export function del(key: string | string[]) {
+  const keys = Array.isArray(key) ? key : [key];
+  return adapter.del(keys);
 }`,
   },
   'a prefix from a named function': {

@@ -23,7 +23,10 @@ import {
 import { areDifferentKeys, servesData } from '../../semantic/strings/passed-keys.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import { commandsIn, fileOf, nodesIn, textOf } from '../../semantic/sources.js';
+import { findForwardedCommand } from '../../semantic/flow/forwarded-command.js';
 import { findKeySource } from '../../semantic/flow/key-lists.js';
+import { isSkipped } from '../../semantic/flow/string-argument.js';
+import type { RedisCommand } from '../../semantic/redis/commands.js';
 import type { Flow } from '../../semantic/flow/trace.js';
 import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings/evaluate.js';
 import { resolve } from '../../semantic/resolution/values.js';
@@ -70,7 +73,7 @@ export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
     /^(?:redis|cache|safe)?(?:p?set(?:nx|ex|if\w+|with\w+)?|del|delete|get|p?expire|exists)(?:key|cache|value)?$/i.test(
       name,
     );
-  const sent = isNamedSo ? null : findOnlyCommand(fn, key);
+  const sent = isNamedSo ? null : findPlainKey(fn, key);
   if (!isNamedSo && !sent) return false;
   const parts = evaluateString(key);
   const takesKey =
@@ -81,13 +84,21 @@ export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
   return takesKey && !hasLockWord(`${name} ${keyPatternOf(parts)}`) && (!sent || servesData(sent));
 }
 
-/** The key of the one command that a function sends, unless that acquires or compares, or the code around it is named after locks. */
-function findOnlyCommand(fn: FunctionNode, key: Node): Node | null {
-  const [command, another] = commandsIn(fn);
-  if (!command || another || !functionName(fn) || !contains(fn, key)) return null;
-  const isPlain = command.op === 'del' || command.op === 'expire' || command.op === 'get';
-  return isPlain && !hasLockWord(placeOf(command.call).words) ? (command.keys[0] ?? null) : null;
+/**
+ * The key of the one command that a function sends or forwards, unless that acquires or compares, or the code around it is named after
+ * locks. A branch for lists does not count as another command.
+ */
+function findPlainKey(fn: FunctionNode, key: Node): Node | null {
+  if (!functionName(fn) || !contains(fn, key) || hasLockWord(placeOf(key).words)) return null;
+  const all = commandsIn(fn);
+  if (all.length === 0) return isPlain(findForwardedCommand(key)?.command) ? key : null;
+  const given = all.length > 1 ? findKeySource(key) : null;
+  const [command, another] = all.filter(({ call }) => !given || !isSkipped(call, given));
+  return isPlain(command) && !another ? (command?.keys[0] ?? null) : null;
 }
+
+const isPlain = (command: RedisCommand | undefined): boolean =>
+  command?.op === 'del' || command?.op === 'expire' || command?.op === 'get';
 
 /**
  * True for a `put(key, value)` under any name. With NX or XX it may be a lock's own helper, so there the name has to agree, unless it

@@ -16,7 +16,7 @@ import {
 } from '../../../semantic/syntax/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.js';
 import { commandsIn } from '../../../semantic/sources.js';
-import { findListParameter } from '../../../semantic/flow/key-lists.js';
+import { findKeySource, findListParameter } from '../../../semantic/flow/key-lists.js';
 import {
   argumentOfSerialiser,
   findStringArgument,
@@ -33,7 +33,7 @@ import { hasType } from '../../../semantic/types/infer.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
-import { listKeyParameters } from '../../key-search/keys.js';
+import { isWrapper, listKeyParameters } from '../../key-search/keys.js';
 import type { JavaScriptUse } from './index.js';
 
 type Parameter = Pick<StringArgument, 'index' | 'variable'> & { readonly isRest?: boolean };
@@ -64,11 +64,12 @@ export function liftOperand(
   );
 }
 
-/** A rest parameter stands for its argument only if that is the only one. */
+/** A rest parameter stands for its argument only if that is the only one. An outer layer of a store may spread its own list into it. */
 function argumentFor(parameter: Parameter | null, { arguments: args }: Invocation): Node | null {
   const argument =
     parameter?.isRest && parameter.index !== args.length - 1 ? null : args[parameter?.index ?? -1];
-  return argument && argument.type !== 'SpreadElement' ? argument : null;
+  if (argument?.type !== 'SpreadElement') return argument ?? null;
+  return args.length === 1 && findKeySource(argument.argument) ? argument.argument : null;
 }
 
 /** The parameter that a wrapper sends as its key, or as a list of one key. */
@@ -100,14 +101,19 @@ export function unpackKey(key: Node): Node {
 /**
  * The argument that tells the keys of one lock apart, where a wrapper builds the key: the `id` of `del('lock', id)`. Null if
  * several vary.
+ * @param callers the calls that lead to this one
  */
-export function findVaryingArgument(key: Node, call: Invocation): Node | null {
+export function findVaryingArgument(key: Node, call: Invocation, callers: CallStack): Node | null {
   const { arguments: args } = call;
   const list = findListParameter(key);
   if (list) return argumentFor(list, call);
   const parts = listKeyParameters(key).flatMap((index) => args[index] ?? []);
   if (parts.length === 0) return args[0] ?? key;
-  const [varying, another] = parts.filter((one) => evaluateString(one).some((part) => 'hole' in part));
+  // An outer layer of the store hands on every part, so its caller shows which one varies.
+  const isHandedOn = parts.every((one) => isWrapper(senderOf(one), one));
+  const [varying, another] = parts.filter((one) =>
+    evaluateString(one, isHandedOn ? callers : []).some((part) => 'hole' in part),
+  );
   return another || args.some(({ type }) => type === 'SpreadElement')
     ? null
     : (varying ?? parts.at(-1) ?? null);

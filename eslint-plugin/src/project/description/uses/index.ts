@@ -106,8 +106,12 @@ export function findTracedUses(
     const keys = facts?.commandOf.get(site)?.keys ?? [];
     const key = keys[keys.length === effects.length ? effects.indexOf(effect) : 0];
     if (!facts || !key || !effect.keyState) return [];
-    const stack = callStack.slice(1).filter(isInvocation);
-    const fn = isWrapper(senderOf(key), key) ? site : (functionOf(site) ?? site);
+    const sender = senderOf(key);
+    // A pool calls back into the sender, so its calls lie between the command and the sender's caller.
+    const own =
+      sender && sender !== functionOf(site) ? callStack.findLastIndex((one) => contains(sender, one)) : 0;
+    const stack = callStack.slice(Math.max(own, 0) + 1).filter(isInvocation);
+    const fn = isWrapper(sender, key) ? site : (functionOf(site) ?? site);
     return facts.commands.flatMap(({ call, keys: named }) => {
       const same = contains(fn, call) && named.find((other) => isOneKey(other, key));
       const node = same && call.arguments.find((one) => contains(one, same));

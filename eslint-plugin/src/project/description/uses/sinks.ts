@@ -118,7 +118,7 @@ export function readSink(
     const deletesOneKey = command.op === 'del' && !!passed && !mayHaveType(passed, 'object');
     if (deletesOneKey && parameter && isBranchForLists(call, parameter)) return null;
     wrappers.push((call = outer));
-    const varying: Node | null = passed ?? findVaryingArgument(key, outer);
+    const varying: Node | null = passed ?? findVaryingArgument(key, outer, stack.slice(wrappers.length));
     if (!varying) return 'notFollowed';
     key = unpackKey(varying);
   }

@@ -53,10 +53,20 @@ export const findPassedList = ({ call, key: { parent } }: JavaScriptUse): Node |
 export const findKeysParameter = (key: Node): StringArgument | null =>
   keyParameterOf(key) ?? findMappedList(key) ?? findIteratedList(key);
 
-/** Null for a wrapper that takes one key. @param key the key of the wrapper's own command */
+/** How one function of a store gets the lock's key, and passes it on. */
+export interface KeyPassing {
+  /** The function's command, or its call of the store's next layer. */
+  readonly sent: CallExpression;
+  /** The key or list in that call. */
+  readonly key: Node;
+  /** True if the function's caller passes an array. */
+  readonly getsArray: boolean;
+}
+
+/** Null for a wrapper that takes one key. */
 export function matchListParameter(
   use: JavaScriptUse,
-  key: Node,
+  { sent, key, getsArray }: KeyPassing,
   site: Site | undefined,
 ): ListParameter | null {
   const given = findKeysParameter(key);
@@ -65,23 +75,23 @@ export function matchListParameter(
   const { fn, variable, isRest } = given;
   const map = findMappedList(key)?.map;
   const isIterated = !!findIteratedList(key);
-  const getsList = isRest || !!findPassedList(use);
+  const getsList = isRest || getsArray;
   // The wrapper makes a list of the one key by itself.
   if (isIterated && !getsList) return passesOneString(use, site) ? null : decline('severalKeys', use.call);
   const type = typeOf(parameter);
-  const takesList =
-    getsList ||
-    !!map ||
-    commandsIn(fn).length > 1 ||
-    formOf(key, given) === 'list' ||
-    (isTypeScript(key) ? !!type && mayHaveType(key, 'object') : mayBeList(key));
-  if (!takesList) return null;
+  // A script needs one string, whereas a forwarder may hand on a key of any type.
+  const mayTakeList =
+    sent === use.command.call
+      ? commandsIn(fn).length > 1 ||
+        (isTypeScript(key) ? !!type && mayHaveType(key, 'object') : mayBeList(key))
+      : type?.type === 'TSUnionType' && type.types.some(findElementType);
+  if (!getsList && !map && formOf(key, given) !== 'list' && !mayTakeList) return null;
   // The tests of a parameter's type are decided for a string, which a rest parameter turns into a list.
   const decided = isRest || !getsList ? (statementsIn(fn.body) ?? []) : [];
   const tests = decided.filter((node) => node.type === 'IfStatement' && branchOf(node, given) === null);
   const isDerived = !!map || (formOf(key, given) === 'list' && (isRest || !getsList));
-  const skipped = [...tests, ...(isDerived ? listSoleDeclaration(key, [use.command.call, ...tests]) : [])];
-  const stays = (node: Node): boolean => ![use.command.call, ...skipped].some((part) => contains(part, node));
+  const skipped = [...tests, ...(isDerived ? listSoleDeclaration(key, [sent, ...tests]) : [])];
+  const stays = (node: Node): boolean => ![sent, ...skipped].some((part) => contains(part, node));
   const reads = readsOf(variable).filter(stays);
   const isRead = !reads.every((read) => getsList && logCallAround(read));
   const isString = passesOneString(use, site);

@@ -6,7 +6,6 @@
 import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Site } from '../../../../project/description/sites/index.js';
-import { unpackKey } from '../../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, isClass, unwrap } from '../../../../semantic/syntax/ast.js';
 import {
@@ -30,15 +29,15 @@ import {
   searchPrograms,
 } from '../../../../semantic/sources.js';
 import { targetsOf } from '../../../../semantic/resolution/targets.js';
-import { hasType } from '../../../../semantic/types/infer.js';
 import { getOrInsert } from '../../../../support/groups.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { caveatAt, caveatAtStub, decline, type Caveat } from '../../../plan/draft.js';
 import { forwardToMember } from '../../tests/new-members.js';
 import { isMember } from '../../tests/stubs.js';
+import { isOneString, matchKeyArguments, type KeyArgument } from './forwarded-keys.js';
 import { matchImplementation, type Implementation } from './implementations.js';
-import { findPassedList, matchOtherList, type ListParameter } from './one-key.js';
+import { matchOtherList, type ListParameter } from './one-key.js';
 import {
   declarationOfSignature,
   findWrapperDeclaration,
@@ -63,8 +62,7 @@ export interface WrapperFamily {
   /** The copies that send the script, without those that an earlier fix has written. */
   readonly senders: readonly WrapperCopy[];
   readonly relatives: readonly Relative[];
-  /** Each `key` of a forwarder's `delMany([key])`, whose copy takes it without the list. */
-  readonly listedKeys: readonly Node[];
+  readonly keyArguments: ReadonlyMap<CallExpression, KeyArgument>;
   /** The copies that must lose their `override`, because no base class gets one. */
   readonly withoutBase: readonly Node[];
   /** True if the call has one copy, whose result tells whether the key was changed. */
@@ -95,27 +93,32 @@ export function matchWrapperFamily(
 ): WrapperFamily {
   const { implementations, signatures, doubts } = collectMembers(use);
   const keepsResult = implementations.size + signatures.size > 1;
-  const senders = [...implementations].flatMap(([one, call]) =>
-    one.kind === 'sends'
-      ? {
-          ...matchWrapperCopy(
-            { ...use, call, command: one.command, key: findListedKey(call, use) ?? use.key },
-            site,
-          ),
-          keepsResult,
-          call,
-        }
-      : [],
-  );
-  const list = senders.find(({ oneKey }) => oneKey)?.oneKey ?? null;
+  const keyArguments = matchKeyArguments(use, implementations, site);
+  const senders = [...implementations].flatMap(([one, call]) => {
+    if (one.kind !== 'sends') return [];
+    const { listed: key = use.key, isArray = false } = keyArguments.get(call) ?? {};
+    const copy = matchWrapperCopy({ ...use, call, command: one.command, key }, site, isArray);
+    if (isArray && !copy.oneKey) decline('severalKeys', use.call);
+    return { ...copy, keepsResult, call };
+  });
+  const lists = [...implementations].flatMap(([one, call]) => {
+    const [forwarded] = one.kind === 'forwards' ? one.calls : [];
+    const list = forwarded
+      ? keyArguments.get(forwarded)?.list
+      : senders.find(({ fn }) => fn === one.fn)?.oneKey;
+    return list ? { fn: one.fn, call, list } : [];
+  });
   const positions = matchPositions({ implementations, signatures, doubts });
   const placeToken = (
     fn: FunctionNode | Signature,
     call: CallExpression,
-  ): Pick<Relative, 'oneKey' | 'position'> => ({
-    position: positions.get(call) ?? call.arguments.length,
-    oneKey: list && senders.some((sender) => sender.call === call) ? matchOtherList(fn, list) : null,
-  });
+  ): Pick<Relative, 'oneKey' | 'position'> => {
+    const [own, beside] = [lists.find((one) => one.fn === fn), lists.find((one) => one.call === call)];
+    return {
+      position: positions.get(call) ?? call.arguments.length,
+      oneKey: own?.list ?? (beside ? matchOtherList(fn, beside.list) : null),
+    };
+  };
   const relatives: Relative[] = [];
   const imports = new Map<CallExpression, WrapperDeclaration>();
   for (const [one, call] of implementations) {
@@ -130,14 +133,16 @@ export function matchWrapperFamily(
     relatives.push({ kind: 'declares', fn, declaration, ...placeToken(fn, call) });
   }
   // The copy for one key takes no list, which a forwarder may pass, and which the type of a property would demand.
+  const passesOneKey = (call: CallExpression): boolean => {
+    const { argument, list, listed } = keyArguments.get(call) ?? {};
+    return !!list || !!listed || (!!argument && isOneString(argument));
+  };
   const needsList = relatives.find((one) =>
     one.kind === 'forwards'
-      ? !one.calls.every(passesOneString)
+      ? !one.calls.every(passesOneKey)
       : one.fn.type === 'TSFunctionType' && !one.oneKey,
   );
-  if (needsList && list) decline('severalKeys', needsList.fn);
-  if (senders.some(({ call, oneKey }) => !oneKey && (findPassedList(use) ?? findListedKey(call, use))))
-    decline('severalKeys', use.call);
+  if (needsList && lists.length > 0) decline('severalKeys', needsList.fn);
   if (senders.length === 0) decline('sentElsewhere', use.call);
   const members = [...senders, ...relatives].map(({ declaration }) => declaration.whole);
   const isNew = ({ declaration }: Relative | WrapperCopy): boolean => !hasCopy(declaration);
@@ -149,7 +154,7 @@ export function matchWrapperFamily(
     imports,
     positions,
     showsOutcome,
-    listedKeys: senders.flatMap(({ call }) => findListedKey(call, use) ?? []),
+    keyArguments,
     senders: senders
       .filter(isNew)
       .map((copy) => (showsOutcome && returnsReply(copy) ? { ...copy, keepsResult: true } : copy)),
@@ -170,15 +175,6 @@ function matchPositions({ implementations, signatures }: Members): Map<CallExpre
       decline('otherWrapper', fn);
   return positions;
 }
-
-/** The `key` of a forwarder's `delMany([key])`. */
-const findListedKey = (call: CallExpression, use: JavaScriptUse): Node | undefined =>
-  call !== use.call && passesOneString(call)
-    ? call.arguments.map(unpackKey).find(({ parent }) => parent !== call)
-    : undefined;
-
-const passesOneString = ({ arguments: [key, another] }: CallExpression): boolean =>
-  !!key && !another && key.type !== 'SpreadElement' && hasType(unpackKey(key), 'string');
 
 function collectMembers(use: JavaScriptUse): Members {
   const functions = new Map<FunctionNode, CallExpression>();
@@ -283,7 +279,8 @@ function matchRelative(
 ): Relative {
   const { fn, kind, position, oneKey } = implementation;
   const declaration = findWrapperDeclaration(fn, call);
-  if (kind === 'forwards' && parametersOf(fn).at(-1)?.type === 'RestElement') decline('severalKeys', fn);
+  const rest = parametersOf(fn).find(({ type }) => type === 'RestElement');
+  if (kind === 'forwards' && rest && rest !== oneKey?.parameter) decline('severalKeys', fn);
   // A stand-in's copy ignores the token, so it cannot replace a check.
   const fits =
     kind === 'forwards'

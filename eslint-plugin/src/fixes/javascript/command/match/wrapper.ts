@@ -7,7 +7,6 @@ import { isOptionalChain } from '../../../../semantic/syntax/ast.js';
 import { replyNode, type RedisCommand } from '../../../../semantic/redis/commands.js';
 import type { Signature } from '../../../../semantic/types/contracts.js';
 import {
-  hasSpreadArgument,
   isErrorHandled,
   isOptional,
   parametersOf,
@@ -18,7 +17,7 @@ import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import { isSkipped, type StringArgument } from '../../../../semantic/flow/string-argument.js';
 import type { CallExpression, FunctionNode } from '../../../../support/types.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
-import { findKeysParameter, findPassedList, matchListParameter, type ListParameter } from './one-key.js';
+import { findKeysParameter, matchListParameter, type ListParameter } from './one-key.js';
 import { findAwaitingStatement } from './reply.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
 
@@ -34,12 +33,17 @@ export interface WrapperCopy {
   readonly oneKey: ListParameter | null;
 }
 
-export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): WrapperCopy {
+/** @param getsArray true if the wrapper's call passes its key in an array */
+export function matchWrapperCopy(
+  use: JavaScriptUse,
+  site: Site | undefined,
+  getsArray: boolean,
+): WrapperCopy {
   const { call, command } = use;
   const fn = wrapperAround(command.call, command);
   const [key] = command.keys;
-  if (!fn || !key || !mayCopy(fn, use, findKeysParameter(key))) decline('wrapperDoesMore', call);
-  const oneKey = matchListParameter(use, key, site);
+  if (!fn || !key || !mayCopy(fn, use, findKeysParameter(key), getsArray)) decline('wrapperDoesMore', call);
+  const oneKey = matchListParameter(use, { sent: command.call, key, getsArray }, site);
   const declaration = findWrapperDeclaration(fn, call) ?? decline('wrapperOutOfReach', call);
   const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
   // A second store, such as an in-memory fallback, goes on deleting unconditionally.
@@ -68,23 +72,27 @@ export function tokenPositionOf(fn: FunctionNode | Signature): number {
   return optional < 0 ? parametersOf(fn).length : optional;
 }
 
-/** True if the token shifts none of a call's arguments into another parameter. */
+/** True if the token shifts none of a call's arguments into another parameter. A spread list counts as the one key that replaces it. */
 export function takesToken(fn: FunctionNode | Signature, call: CallExpression): boolean {
   const [{ length }, position] = [parametersOf(fn), tokenPositionOf(fn)];
   const hasRest = fn.params.at(-1)?.type === 'RestElement';
   return (
     position > 0 &&
     (hasRest ? call.arguments.length === length && position === length : call.arguments.length <= length) &&
-    !hasSpreadArgument(call) &&
     !nodesIn(fn).some((node) => node.type === 'Identifier' && node.name === 'arguments')
   );
 }
 
 /** True if the wrapper sends only this command, and can take a token. */
-function mayCopy(fn: FunctionNode, use: JavaScriptUse, given: StringArgument | null): boolean {
+function mayCopy(
+  fn: FunctionNode,
+  use: JavaScriptUse,
+  given: StringArgument | null,
+  getsArray: boolean,
+): boolean {
   const { call, command } = use;
   const hasOtherRest = fn.params.at(-1)?.type === 'RestElement' && !given?.isRest;
-  const getsString = !!given && !findPassedList(use);
+  const getsString = !!given && !getsArray;
   const sendsMore = listOtherCommands(fn, command).some(
     (other) => !getsString || !isSkipped(other.call, given),
   );

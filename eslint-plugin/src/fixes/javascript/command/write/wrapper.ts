@@ -106,18 +106,20 @@ function writeSender(copy: WrapperCopy, names: Names, writeInner: InnerWriter): 
 
 function writeRelative(relative: Relative, family: WrapperFamily, names: Names): DraftEdit[] {
   const { fn, oneKey, position } = relative;
-  const key = oneKey
-    ? takeOneKey(fn, oneKey, relative.kind === 'declares' ? 'key' : nameOneKey(fn, oneKey, names))
-    : [];
+  const name = oneKey && (relative.kind === 'declares' ? 'key' : nameOneKey(fn, oneKey, names));
+  const key = name ? takeOneKey(fn, oneKey, name) : [];
   if (relative.kind === 'declares') return [...key, ...insertToken(fn, 'token', position)];
   if (relative.kind === 'standsIn')
     return [...key, ...(position < parametersOf(fn).length ? insertToken(fn, '_token', position) : [])];
   const token = names.declare(fn, 'token');
+  const passOneKey = (call: CallExpression): DraftEdit[] => {
+    const { argument, listed, list } = family.keyArguments.get(call) ?? {};
+    const text = listed ? textOf(listed) : name && list && !list.isIterated && mapKey(name, list.mapper);
+    return argument && text ? [replace(argument, text)] : [];
+  };
   const calls = relative.calls.flatMap((call) => [
     replace(call.callee, nameCopy(call, family, names)),
-    ...family.listedKeys.flatMap((one) =>
-      one.parent?.parent === call ? replace(one.parent, textOf(one)) : [],
-    ),
+    ...passOneKey(call),
     insertArgument(call, family.positions.get(call) ?? call.arguments.length, padToken(call, family, token)),
   ]);
   return [...key, ...insertToken(fn, token, position), ...calls];
