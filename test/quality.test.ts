@@ -3,12 +3,13 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { checkOut } from '../scripts/quality/checkout.js';
 import { computeFigures, computeFixRate, countByCheck, countMutants } from '../scripts/quality/figures.js';
 import { countRepaired } from '../scripts/quality/fix-rate.js';
 import { parseLabels, readLabels, selectSample, SETS, WIDER_SET_SIZES } from '../scripts/quality/sample.js';
 import { score } from '../scripts/quality/score.js';
+import { listNewTypeErrors } from '../scripts/quality/type-errors.js';
 
 describe('the code of a commit', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockproof-quality-'));
@@ -175,4 +176,21 @@ it('counts the mutants by kind, and only the repositories that have one', () => 
     'leaves before the release': { repositories: 1, mutants: 1, reported: 0, undecided: 0, survived: 1 },
     all: { repositories: 2, mutants: 3, reported: 2, undecided: 0, survived: 1 },
   });
+});
+
+it.each([
+  ['has no base', {}, ['a.ts TS1323']],
+  ['extends a package that is not installed', { extends: 'shared/base.json' }, []],
+])('judges a new import() under a configuration that %s', (_, base, errors) => {
+  const [original, fixed] = ['export {};', "export const load = () => import('node:fs');"].map((code) => {
+    const folder = mkdtempSync(join(tmpdir(), 'lockproof-quality-'));
+    onTestFinished(() => {
+      rmSync(folder, { recursive: true });
+    });
+    const config = { ...base, compilerOptions: { target: 'ES2017', lib: ['ES2017'] } };
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+    writeFileSync(join(folder, 'a.ts'), code);
+    return folder;
+  });
+  expect(listNewTypeErrors(original ?? '', fixed ?? '', ['a.ts'])).toEqual(errors);
 });

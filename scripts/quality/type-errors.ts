@@ -5,13 +5,17 @@ import ts from 'typescript';
 
 /** The errors for a module or its types that cannot be found, which a new import gets only because nothing is installed. */
 const MISSING_MODULE_CODES = new Set([2307, 2580, 2591, 2792, 7016]);
+const MISSING_BASE_CODE = 6053;
 const MISSING_TEST_GLOBAL = /^Cannot find name '(?:expect|jest|vi)'/;
 
 const NODE_TYPES = { types: ['node'], typeRoots: [join(import.meta.dirname, '../../node_modules/@types')] };
 
 function readOptions(config: string | undefined): ts.CompilerOptions | undefined {
   const host = { ...ts.sys, readDirectory: () => [], onUnRecoverableConfigFileDiagnostic: () => undefined };
-  return config === undefined ? undefined : ts.getParsedCommandLineOfConfigFile(config, {}, host)?.options;
+  const parsed = config === undefined ? undefined : ts.getParsedCommandLineOfConfigFile(config, {}, host);
+  // A base configuration in a package is not installed, and the default for an old target would reject `import()`.
+  const lacksBase = parsed?.errors.some(({ code }) => code === MISSING_BASE_CODE);
+  return lacksBase ? { module: ts.ModuleKind.ESNext, ...parsed?.options } : parsed?.options;
 }
 
 /** Names an error by its file and code, because a fix moves its line. */
