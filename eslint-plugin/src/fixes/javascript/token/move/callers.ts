@@ -12,10 +12,12 @@ import { getsAcquiredKey, keyAt } from '../../../../project/description/sites/sa
 import { isKeptPerProcess } from '../../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
 import { rootOf } from '../../../../semantic/syntax/ast.js';
-import { activationOf, asParameter } from '../../../../semantic/syntax/functions.js';
+import { activationOf, asParameter, hasSpreadArgument } from '../../../../semantic/syntax/functions.js';
 import { textOf } from '../../../../semantic/sources.js';
+import { keyPatternOf } from '../../../../semantic/strings/evaluate.js';
 import { closureOf } from '../../../../support/groups.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
+import { mayBeList } from '../../command/operands.js';
 import type { SelectedLock } from '../selection.js';
 import type { TokenSource } from './match.js';
 import { findTokenInput, readsOwnerParameter } from './required.js';
@@ -84,7 +86,10 @@ export function declineIfAcquirer(site: Site, all: readonly Site[]): void {
 
 /** A release without an acquire is another request's only if its function does not acquire, and its callers are known. */
 function declineOtherReleaser(site: Site, { sites: roots, search }: SelectedLock): never {
-  const { value, key } = site.use;
+  const { call, value, key } = site.use;
+  // Where a list hides the key, this caller may well delete other keys only.
+  if ((hasSpreadArgument(call) || mayBeList(key)) && keyPatternOf(keyAt(site)) === '*')
+    decline('severalKeys', call);
   if (value && isKeptPerProcess(value, key)) decline('sharedState', value);
   declineIfAcquirer(site, roots);
   const { helper } = site;
