@@ -70,7 +70,7 @@ afterAll(() => {
   expect(listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
 });
 
-test.each(listProjects())('%s', async (name, files, prefix) => {
+test.each(listProjects())('%s', async (name, files, prefix, entries) => {
   const fixed = await fixProject(files);
   const result = printResult(files, fixed);
   expect(fixed.left, result).toEqual([]);
@@ -88,6 +88,6 @@ test.each(listProjects())('%s', async (name, files, prefix) => {
   expect(await race(before, key)).toEqual({ isKept: false, hasWorked: true, isReleased: true });
   expect(await race(after, key)).toEqual({ isKept: true, hasWorked: true, isReleased: true });
   const { sent, ...old } = await forget(before, prefix);
-  expect(sent).toEqual([['del', `${prefix}weather:north`]]);
+  expect(sent).toEqual([['del', ...entries.map((entry) => `${prefix}${entry}:north`)]]);
   expect(await forget(after, prefix)).toEqual({ ...old, sent });
 });

@@ -9,13 +9,18 @@ const TRAITS = {
   sending: ['direct', 'pool', 'deadline', 'then', 'result object'],
   declared: ['functions', 'class', 'interface', 'two layers'],
   client: ['runtime', 'lua'],
+  cached: ['one entry', 'two entries'],
 } as const;
 
 type Store = { readonly [Kind in keyof typeof TRAITS]: (typeof TRAITS)[Kind][number] };
 
 /** Nothing can follow a rest parameter, a namespace is no part of a list, and only a method can be called `delete`. */
-const exists = ({ name, keys, naming, declared }: Store) =>
-  (keys === 'one' || !naming.includes('namespace')) && (name !== 'delete' || declared !== 'functions');
+const exists = ({ name, keys, naming, declared, cached }: Store) =>
+  (keys === 'one' ? cached === 'one entry' : !naming.includes('namespace')) &&
+  (name !== 'delete' || declared !== 'functions');
+
+/** The prefixes of the keys that the cache deletes in one call. */
+const ENTRIES = { 'one entry': ['weather'], 'two entries': ['weather', 'wind'] };
 
 const listCombinations = () =>
   Object.entries(TRAITS).reduce<object[]>(
@@ -137,7 +142,7 @@ function writeStore({ name, keys, naming, sending, declared }: Store) {
 }
 
 function writeProject(store: Store): Files {
-  const { name, keys, naming, declared, client } = store;
+  const { name, keys, naming, declared, client, cached } = store;
   const { argument } = NAMING[naming];
   const receiver = declared === 'functions' ? '' : 'store.';
   const imports = (names: string) => `import { ${receiver ? 'store' : names} } from './store.js';`;
@@ -162,7 +167,7 @@ export async function harvest(field: string, work: () => Promise<void>) {
     'weather.ts': `${imports(name)}
 
 export async function forgetWeather(field: string) {
-  return ${remove('`weather:${field}`')};
+  return ${remove(ENTRIES[cached].map((entry) => `\`${entry}:\${field}\``).join(', '))};
 }
 `,
   };
@@ -358,6 +363,7 @@ function writeSingleStore(code: string, hasLock = false): Files {
     sending: 'direct',
     declared: 'functions',
     client: 'lua',
+    cached: 'one entry',
   });
   const store = `${HEAD}\n${code}\n`;
   if (!hasLock) return { ...plain, 'store.ts': store };
@@ -365,12 +371,19 @@ function writeSingleStore(code: string, hasLock = false): Files {
   return { ...plain, 'store.ts': store + harvest, 'harvest.ts': 'export {};\n' };
 }
 
-/** Each project, with the prefix that its store puts in front of a key. */
+/** Each project, with the prefix that its store puts in front of a key, and the entries that its cache deletes. */
 export const listProjects = () => [
   ...listStores().map(
-    (store) => [nameOf(store), writeProject(store), store.naming === 'as given' ? '' : 'farm:'] as const,
+    (store) =>
+      [
+        nameOf(store),
+        writeProject(store),
+        store.naming === 'as given' ? '' : 'farm:',
+        ENTRIES[store.cached],
+      ] as const,
   ),
   ...Object.entries(SINGLE_STORES).map(
-    ([name, { code, hasLock, prefix = '' }]) => [name, writeSingleStore(code, hasLock), prefix] as const,
+    ([name, { code, hasLock, prefix = '' }]) =>
+      [name, writeSingleStore(code, hasLock), prefix, ENTRIES['one entry']] as const,
   ),
 ];

@@ -1,10 +1,10 @@
 /** Finds the parameter whose list of keys a store's function sends, as a whole or item by item. */
 import { contains } from 'lockproof-engine/syntax';
-import type { CallExpression, Node } from '../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { resolve } from '../resolution/values.js';
 import { fileOf } from '../sources.js';
 import { calledOn, calleeName, functionOf } from '../syntax/ast.js';
-import { isInvocation, listOfItem } from '../syntax/functions.js';
+import { isInvocation, listOfItem, parametersOf, type Invocation } from '../syntax/functions.js';
 import { bindingOf, gainsElements, variableNamesIn } from '../syntax/variables.js';
 import { copiesList, findStringArgument, type StringArgument } from './string-argument.js';
 
@@ -77,3 +77,17 @@ export function findIteratedList(key: Node): StringArgument | null {
 /** The `keys` of `...keys`. Any other argument stays as it is. */
 export const withoutSpread = (argument: Node): Node =>
   argument.type === 'SpreadElement' ? argument.argument : argument;
+
+/** Reads `del(a, b)` as `del(a)` and `del(b)`, and likewise `del([a, b])`. Empty for a call that spells no list of several keys. */
+export function splitByKey(call: Invocation, fn: FunctionNode): Invocation[] {
+  const { arguments: args } = call;
+  const rest = parametersOf(fn).findIndex(({ type }) => type === 'RestElement');
+  if (rest >= 0 && args.length > rest + 1)
+    return args.slice(rest).map((key) => ({ ...call, arguments: [...args.slice(0, rest), key] }));
+  const list = args.find((one) => one.type === 'ArrayExpression');
+  if (!list || list.elements.length < 2) return [];
+  return list.elements.map((key) => ({
+    ...call,
+    arguments: args.map((one) => (one === list ? { ...list, elements: [key] } : one)),
+  }));
+}

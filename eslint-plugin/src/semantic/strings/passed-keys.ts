@@ -17,11 +17,12 @@ import {
   listOfItem,
   parametersOf,
   patternOf,
+  type Invocation,
 } from '../syntax/functions.js';
 import { inputOf, type Input } from '../syntax/inputs.js';
 import { bindingOf, variableNamesIn } from '../syntax/variables.js';
 import { findForwardedCommand } from '../flow/forwarded-command.js';
-import { findIteratedList, findKeySource, withoutSpread } from '../flow/key-lists.js';
+import { findIteratedList, findKeySource, splitByKey, withoutSpread } from '../flow/key-lists.js';
 import { resolve } from '../resolution/values.js';
 import { callersOf } from '../resolution/references.js';
 import { commandAt, fileOf, findFile, nodesIn, trySearch } from '../sources.js';
@@ -37,6 +38,8 @@ interface PassedKey {
 }
 
 const MAX_LEVELS = 3;
+
+const isKnown = ({ pattern }: PassedKey): boolean => pattern !== null;
 
 const countLiterals = (parts: readonly Part[]): number => literalPartsOf(keyPatternOf(parts)).join('').length;
 
@@ -85,14 +88,19 @@ function listPassedKeys(
     return [{ pattern: null, place }];
   const { calls, escape, isExported } = callersOf(fn);
   const hasUnseenCaller = !!escape || calls.length === 0 || (isExported && isPublished(fileOf(fn).path));
-  const passed = calls.flatMap((call) => {
+  const listPassedBy = (call: Invocation): PassedKey[] => {
     const completed = evaluateString(key, [...stack, call]);
     const searchOn = (): PassedKey[] => listPassedKeys(key, [...stack, call], [...searched, fn]);
     if (countLiterals(completed) <= countLiterals(parts)) return searchOn();
     const own = { pattern: keyPatternOf(completed), place: call };
     return isOuterLayer(findSupplied(completed), fn)
       ? searchOn().map((one) => (one.pattern === null ? own : one))
-      : own;
+      : [own];
+  };
+  const passed = calls.flatMap((call) => {
+    const whole = listPassedBy(call);
+    // The unknown key stays beside the keys of a list, because the function may add to that list.
+    return whole.some(isKnown) ? whole : [...whole, ...splitByKey(call, fn).flatMap(listPassedBy)];
   });
   return hasUnseenCaller ? [...passed, { pattern: null, place: fn }] : passed;
 }
@@ -159,7 +167,7 @@ export const servesData: (key: Node) => boolean = memoize((key: Node) => {
   const forwarded = findForwardedCommand(key);
   const sent = forwarded?.command.keys[0] ?? key;
   const whole = trySearch(() => listPassedKeys(sent, forwarded ? [forwarded.call] : [])) ?? [];
-  const isRead = whole.some(({ pattern }) => pattern !== null);
+  const isRead = whole.some(isKnown);
   const passed = isRead ? whole : listPassedArguments(key);
   const called = passed.filter(({ place }) => isInvocation(place));
   if (new Set(called.map(({ pattern }) => pattern)).size < 2 || !called.some(isDataKey)) return false;
