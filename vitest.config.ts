@@ -19,9 +19,9 @@ const ALONE = [
   'test/runtime/waiting/beside-others.long.test.ts',
   // These work mostly in child processes, so they gain little from a shared worker. They use the cores while the runtime's files wait.
   'test/{init-from-clone,readme}.test.ts',
-  'test/eslint-plugin/project/command-line.test.ts',
-  'test/extension/{fix-many,install-runtime,planning}.test.ts',
-  'test/runtime/cli/configured-baseline.test.ts',
+  'test/eslint-plugin/project/command-line.long.test.ts',
+  'test/extension/{fix-many,install-runtime,planning}.long.test.ts',
+  'test/runtime/cli/configured-baseline.long.test.ts',
 ];
 /** The slowest files, which run only with `LONG=1` or `FULL=1`. */
 const LONG = 'test/**/*.long.test.ts';
