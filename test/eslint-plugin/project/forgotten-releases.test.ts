@@ -137,6 +137,14 @@ describe('a key of its own that a request waits for', () => {
     waiting(`const key = 'dock:' + id, token = await queueFor(key, ${ttl});
 try { await db.load(id); } catch (error) { await free(key, token); throw error; } ${end}`);
   const forgets = "await queueFor('dock:' + id, 30000); await db.load(id);";
+  const unread = ship(
+    `const key = 'dock:lock:' + id, token = crypto.randomUUID(); await waitFor(key, token);
+${guarded("if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost');")}`,
+    `${START}import * as kit from 'kit';
+async function waitFor(key, token) {
+  while (!(await redis.set(kit.same(key), token, 'PX', 30000, 'NX'))) await new Promise((resolve) => setTimeout(resolve, 50));
+}`,
+  );
   const withoutRelease = START.slice(0, START.indexOf('const UNLOCK'));
   reportsEach({
     'is never released': [waiting(forgets), ['neverReleased']],
@@ -149,6 +157,7 @@ export async function sail(id) { const key = 'lane:' + id, token = await queueFo
       },
       ['neverReleased'],
     ],
+    'is released, but unread code has computed the key of the acquire': [unread, []],
     'has a helper that is not made for releasing': [waiting(forgets, withoutRelease), []],
     'spaces calls by a second': [waiting(forgets.replace('30000', '1000')), []],
     'is named as a throttle': [waiting(forgets.replace('dock:', 'throttle:')), []],

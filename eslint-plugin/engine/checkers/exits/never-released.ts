@@ -11,7 +11,7 @@ import type { Activation } from '../../interpreter/scope.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { runContended } from '../../lock/contended-run.js';
-import { areReadAlike, readKey } from '../../lock/key.js';
+import { areReadAlike, compareKeys, readKey } from '../../lock/key.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
 import { nodesWithin } from '../../syntax.js';
 import { queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
@@ -34,6 +34,7 @@ export function checkNeverReleased(sections: readonly Section[]): void {
     if (
       !(neighbour ?? borrowsMutex(section, holder, sections)) ||
       released.some((other) => other.keyState.acquire.callStack.includes(site)) ||
+      deletesUnreadKey(section) ||
       mayBeReleasedLater(section, released) ||
       !withLockBudget(context, keyState, () => waitsForLock(section) && !isThrottled(section))
     )
@@ -59,6 +60,15 @@ function borrowsMutex(section: Section, holder: Activation, sections: readonly S
     sections.some((other) => other.release && other.keyState.acquire.site === acquire.site)
   );
 }
+
+/** Where unread code computes one of two keys, a delete that misses in the run may be the lock's release. */
+const deletesUnreadKey = ({ baselineTrace, keyState }: Section): boolean =>
+  baselineTrace.commands
+    .flatMap(({ effects, eventIndex }) => (eventIndex > keyState.acquire.eventIndex ? effects : []))
+    .some(
+      ({ attempted, key }) =>
+        attempted === 'delete' && compareKeys(keyState, readKey(key)).reason === 'noLiteralPart',
+    );
 
 /** True if the key or the token is handed on, or a function only releases the key and no holder calls it. */
 function mayBeReleasedLater(section: Section, released: readonly Section[]): boolean {
