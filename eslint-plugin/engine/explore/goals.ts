@@ -15,6 +15,7 @@ import {
   type Node,
   type TSESTree,
 } from '../syntax.js';
+import { listLockingCalls } from './acquire-calls.js';
 import { execute } from './execute.js';
 import { lastCallCaughtBy } from './failures.js';
 import { isLockCandidate, reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
@@ -60,10 +61,8 @@ export function* pathsToUnreached(known: readonly Path[], context: AnalysisConte
 
 /** The paths on which a lock helper acquires, for the callers in whose runs it has returned early, as in a dry run. */
 export function* pathsThroughHelpers(known: readonly Path[], context: AnalysisContext): Generator<Path> {
-  const { helpers, lockCalls, transitiveAcquireCalls } = scanOf(context);
-  const callsHelper = (call: Node): boolean =>
-    lockCalls.has(call) || helpers.some(({ name, role }) => role === 'acquire' && name === lastName(call));
-  for (const goal of unreachedBy(known, transitiveAcquireCalls.filter(callsHelper))) {
+  const { lockCalls } = scanOf(context);
+  for (const goal of unreachedBy(known, listLockingCalls(context))) {
     const around = known.filter(({ entry }) => contains(entry.node, goal));
     const path =
       around.find(({ trace }) => trace.run.reachedCalls.has(goal)) ??

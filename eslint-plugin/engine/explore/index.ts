@@ -1,6 +1,7 @@
 /** Explores a file: each entry on its default path, with single branches flipped, towards unreached calls, and in pairs. */
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { nodesBetween, nodesWithin, type Node } from '../syntax.js';
+import { listBlockAcquires } from './acquire-calls.js';
 import { callStack } from './call-stack.js';
 import { onlyStartsSections } from './called-sections.js';
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
@@ -53,7 +54,7 @@ export function explore(context: AnalysisContext): Paths {
   // A run that was cut short has not seen how its lock ends.
   const finished = single.filter(({ trace }) => trace.stopped === null);
   enter(
-    blockEntries(unreachedBy(finished, acquireCalls), releaseCalls),
+    blockEntries(unreachedBy(finished, listBlockAcquires(context)), releaseCalls),
     (node) => nodesWithin(node, lockCalls).length > 0,
   );
   const completed = supplyOmittedTokens(single, context).filter(({ trace }) => !onlyStartsSections(trace));

@@ -1,4 +1,5 @@
 /** Runs the paths of a program again on its fixed version. */
+import { listBlockAcquires } from '../explore/acquire-calls.js';
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from '../explore/entries.js';
 import { startRun } from '../explore/execute.js';
 import { blockEntries, enclosingLockMethods } from '../explore/inner-entries.js';
@@ -19,7 +20,7 @@ export function listEntries(context: AnalysisContext, original: ReadonlySet<Node
     ),
     ...enclosingHandlers(acquireCalls),
     ...enclosingLockMethods([...acquireCalls, ...releaseCalls]),
-    ...blockEntries(acquireCalls, releaseCalls),
+    ...blockEntries(listBlockAcquires(context), releaseCalls),
     topLevelEntry(program),
   ];
 }
