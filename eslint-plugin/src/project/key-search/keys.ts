@@ -129,7 +129,9 @@ export function listKeyParameters(key: Node): number[] {
 
 /** The keys that wrappers build from several arguments of the lock's calls. None of those spells the key alone. */
 export function listComposedKeys({ acquire, releases }: FileLock): Part[][] {
-  return [...(acquire ? [acquire] : []), ...releases].flatMap(({ call, isSentElsewhere }) => {
+  // An outer layer of the store hands on the parts of any key, so it spells none of the lock's.
+  const own = releases.filter(({ keyNode }) => !keyNode || !isWrapper(senderOf(keyNode), keyNode));
+  return [...(acquire ? [acquire] : []), ...own].flatMap(({ call, isSentElsewhere }) => {
     const fn = isSentElsewhere && isInvocation(call) ? targetOf(call.callee) : null;
     return (fn ? fileOf(fn).facts().commands : [])
       .flatMap(({ keys }) => keys)
