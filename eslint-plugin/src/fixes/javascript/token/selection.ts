@@ -109,7 +109,7 @@ export function takesOver(site: Site, all: readonly Site[]): boolean {
 function selectRequests(all: readonly Site[], reported: Node): Site[] {
   const direct = all.filter(({ call }) => call === reported);
   const isBehindReported = (root: Site): boolean =>
-    [root.use.command.call, ...root.use.wrappers].includes(reported) ||
+    [root.use.command.call, ...root.use.wrappers].some((call) => call === reported) ||
     (isAcquire(root) &&
       reported.type === 'CallExpression' &&
       targetOf(reported.callee) === activationOf(root.call)) ||
