@@ -371,6 +371,48 @@ function writeSingleStore(code: string, hasLock = false): Files {
   return { ...plain, 'store.ts': store + harvest, 'harvest.ts': 'export {};\n' };
 }
 
+/** The lock's own file has an outer layer, which it uses for data too. */
+const OWN_OUTER_LAYER: Files = {
+  'package.json': manifest(true, { type: 'module' }),
+  'store.ts': `${HEAD}
+export class Cache {
+  async insert(kind: string, id: string, value: string) {
+    return redis.set(\`\${kind}:\${id}\`, value, 'EX', 30, 'NX');
+  }
+
+  async del(kind: string, id: string) {
+    await redis.del(\`\${kind}:\${id}\`);
+  }
+}
+`,
+  'harvest.ts': `import { Cache } from './store.js';
+
+const cache = new Cache();
+
+export async function harvest(field: string, work: () => Promise<void>) {
+  const id = \`\${field}:lock\`;
+  if (!(await cache.insert('harvest', id, '1'))) return false;
+  try {
+    await work();
+    await drop('yield', field);
+    return true;
+  } finally {
+    await drop('harvest', id);
+  }
+}
+
+async function drop(kind: string, id: string) {
+  await cache.del(kind, id);
+}
+`,
+  'weather.ts': `import { Cache } from './store.js';
+
+export async function forgetWeather(field: string) {
+  return new Cache().del('weather', field);
+}
+`,
+};
+
 /** Each project, with the prefix that its store puts in front of a key, and the entries that its cache deletes. */
 export const listProjects = () => [
   ...listStores().map(
@@ -386,4 +428,10 @@ export const listProjects = () => [
     ([name, { code, hasLock, prefix = '' }]) =>
       [name, writeSingleStore(code, hasLock), prefix, ENTRIES['one entry']] as const,
   ),
+  [
+    "a key of two parts, below an outer layer in the lock's own file",
+    OWN_OUTER_LAYER,
+    '',
+    ENTRIES['one entry'],
+  ] as const,
 ];
