@@ -82,6 +82,16 @@ test.each<Partial<Traits>>([{ value: 'id', isSplit: true }, { value: 'memoised u
   },
 );
 
+test.each<Partial<Traits>>([
+  { layout: 'acquire in try', client: 'node-redis', value: 'record' },
+  { layout: 'acquire in try', hasRuntime: true },
+  { layout: 'acquire in try', wrapping: 'service' },
+  { layout: 'release helper, acquire in try', isSplit: true },
+])('a check that also stops refused requests still records a lost lease: %j', async (parts) => {
+  const { left } = await fixAndRun({ ...plain, release: 'get, del', reader: 'progress', ...parts }, {});
+  expect(left).toEqual([]);
+});
+
 describe('the oracle rejects', () => {
   /** Presents one program as the complete fix of another. */
   const judge = (before: Partial<Traits>, after: Partial<Traits>): Promise<void> =>

@@ -100,6 +100,10 @@ export const LAYOUTS: Readonly<Record<string, (parts: Parts) => Layout>> = {
     helpers: `async function unlock(key, owner) {\n${parts.release('key', 'owner')}\n}`,
     body: `${opening(parts)}\n${guarded(parts.work, `await unlock(key, ${parts.value});`)}`,
   }),
+  'release helper, acquire in try': ({ declare, value, acquire, release, work }) => ({
+    helpers: `async function unlock(key, owner) {\n${release('key', 'owner')}\n}`,
+    body: `${KEY}\n${declare}\n${guarded(`if (!(await ${acquire()})) return 'busy';\n${work}`, `await unlock(key, ${value});`)}`,
+  }),
   'acquire helper': (parts) => ({
     helpers: `async function lock(id) {\n${opening(parts, 'false')}\nreturn ${parts.declare ? 'value' : 'true'};\n}`,
     body: `const value = await lock(id);\nif (!value) return 'busy';\n${guarded(WORK, parts.release(INLINE_KEY))}`,

@@ -6,6 +6,8 @@ import {
   restoresString,
   returnsRawValue,
 } from '../../../project/description/uses/generic-wrappers.js';
+import type { Site } from '../../../project/description/sites/index.js';
+import { handlesLoss } from '../../../project/description/uses/check-branches.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import {
   calledOn,
@@ -61,6 +63,8 @@ export interface Check {
   readonly acquires: readonly JavaScriptUse[];
   /** The GET, then the calls that have led to it. */
   readonly calls: readonly Node[];
+  /** Searches for the site of `use`. Null unless a request that was refused the lock reaches it too. */
+  readonly findRefusedSite: () => Site | null;
 }
 
 export interface CheckedValue {
@@ -69,10 +73,13 @@ export interface CheckedValue {
   readonly source: 'merged' | 'owner' | 'parsedReply' | 'reply';
   /** The call whose result the check tests, if that is not the GET itself. */
   readonly helperCall?: CallExpression;
+  /** The site of the command, if a request that was refused the lock has to skip it. */
+  readonly skippedIfRefused?: Site;
 }
 
 /** Best first. Each returns null or declines if it does not apply, and may add the declaration of its value to the plan. */
 export const CHECKED_VALUES: readonly ((check: Check, plan: TokenPlan) => CheckedValue | null)[] = [
+  mergeOwnerOfHolder,
   mergeOwner,
   nameItem,
   nameReply,
@@ -93,6 +100,14 @@ function mergeOwner(check: Check): CheckedValue | null {
   if (!owner) return null;
   const token = hasTextValue(uses) ? asStored(existingRef(owner, use.call), uses) : quoteOwner(use, acquires);
   return token && { source: 'merged', token };
+}
+
+/** For a `finally` around the acquire. Its check also stops a refused request, which must not report a lease that it never had as lost. */
+function mergeOwnerOfHolder(check: Check): CheckedValue | null {
+  const { guard } = check.use;
+  const merged = guard && !handlesLoss(guard.branch, guard.test.isPositive) ? mergeOwner(check) : null;
+  const site = merged && check.findRefusedSite();
+  return site && { ...merged, skippedIfRefused: site };
 }
 
 /**

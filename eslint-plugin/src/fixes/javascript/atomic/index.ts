@@ -11,6 +11,8 @@ import { shareKey, type Finding } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
+import type { Site } from '../../../project/description/sites/index.js';
+import { searchSites } from '../../../project/description/sites/origins.js';
 import { liftKey, haveOneKeyValue } from '../../../project/description/uses/generic-wrappers.js';
 import {
   findOwnUses,
@@ -38,6 +40,7 @@ import {
   type DraftEdit,
 } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
+import { isReachedIfRefused } from '../command/match/held.js';
 import { findConcurrentUpdate, listWritesBetween } from '../command/match/value-updates.js';
 import { recordLossInGuard } from '../command/write/check.js';
 import { writeLossWarning } from '../command/write/loss.js';
@@ -70,7 +73,9 @@ export function findCheck(
   const calls = toRead.includes(read.call) ? toRead : [read.command.call, ...read.wrappers];
   const use = liftToCheck(own, toCommand, calls);
   const acquires = uses.filter(({ role }) => role === 'acquire');
-  return { use, read, uses, acquires, calls };
+  const findRefusedSite = (): Site | null =>
+    searchSites(file, lock).find((site) => site.call === use.call && isReachedIfRefused(site)) ?? null;
+  return { use, read, uses, acquires, calls, findRefusedSite };
 }
 
 /** The command that follows the finding's GET on its key, then the calls that have led to it. */
@@ -146,7 +151,7 @@ const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaS
 
 function writeCheckFix(
   { use, read, uses, acquires }: Check,
-  { token, source, helperCall }: CheckedValue,
+  { token, source, helperCall, skippedIfRefused }: CheckedValue,
   plan: TokenPlan,
   keepsRedisErrors: boolean,
 ): Draft {
@@ -170,6 +175,7 @@ function writeCheckFix(
     keepsRedisErrors: keepsRedisErrors || source === 'merged',
     needsScript: source === 'parsedReply',
     read: helperCall ?? read.call,
+    skippedIfRefused,
   });
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',

@@ -56,6 +56,10 @@ export const matchRefusedCallers = (site: Site): RefusedCaller[] =>
     return flag ? { statement, flag } : [];
   });
 
+/** True if a request that was refused the lock reaches the release too, and a flag can stop it. */
+export const isReachedIfRefused = (site: Site): boolean =>
+  !!matchHeldFlagAt(site) || matchRefusedCallers(site).length > 0;
+
 function findSuccessBranch(acquire: CallExpression): HeldFlag['success'] | null {
   for (const { node, isPositive } of testsOf(acquire)) {
     const branch = node.parent;

@@ -43,6 +43,8 @@ export interface LockContext {
   readonly takesFreeKey?: boolean;
   /** The GET of a check that stays, or the call of its helper, if the use has no guard. */
   readonly read?: CallExpression;
+  /** The command's site if `all` is empty, and a request that was refused has to skip the command. */
+  readonly skippedIfRefused?: Site | undefined;
   /** The functions whose parameters or result change. */
   readonly signatures?: readonly Span[];
   /** Set for the command within the copy of a wrapper, whose callers are among those of the original. */
@@ -93,9 +95,10 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const sender =
     matchWrapperSender(use, site, token, needsOutcome) ??
     matchSender(use, token, { ...context, throws, servesNonHolders });
-  const held = site ? matchHeldFlagAt(site) : null;
+  const skippable = site ?? context.skippedIfRefused;
+  const held = skippable ? matchHeldFlagAt(skippable) : null;
   const skipped =
-    site && (!!held || sender.requires.includes(unquotedTextOf(token))) && findArgumentEffect(site);
+    skippable && (!!held || sender.requires.includes(unquotedTextOf(token))) && findArgumentEffect(skippable);
   if (skipped) decline('sideEffect', skipped);
   const placement = matchPlacement(use, {
     site,
@@ -113,7 +116,7 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     replies: listReplies(use),
     servesNonHolders,
     held,
-    refusedCallers: site && !token.isNullable ? matchRefusedCallers(site) : [],
+    refusedCallers: skippable && !token.isNullable ? matchRefusedCallers(skippable) : [],
     doubts: [
       ...sender.doubts,
       ...ofTargets,
