@@ -1,12 +1,16 @@
 /** Finds what a fix prints although no other request has taken the lock. */
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { callStack } from '../explore/call-stack.js';
+import { namesKey } from '../explore/commands.js';
 import { execute } from '../explore/execute.js';
 import { catchAround, lastCallCaughtBy } from '../explore/failures.js';
 import { flipBranch } from '../explore/plan.js';
-import { isSettled, stepIndexOf } from '../explore/trace-queries.js';
+import { isSameRequest, isSettled, stepIndexOf } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { leavesOf } from '../interpreter/values.js';
+import { contentionPoint, runContended } from '../lock/contended-run.js';
+import type { KeyOnPath } from '../lock/key-on-path.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import { causes, keysWith, type Command } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -18,10 +22,11 @@ import { pinBranches } from './replay.js';
 export type Output = 'notFollowed' | 'prints' | 'silent';
 
 /** The command after which a request on its own prints something new: a second release, say, or one without an acquire. */
-export function findNewOutput(runs: FixedRuns): Node | null {
-  const paths = listUndisturbedPaths(runs).filter(
-    (trace) => runs.isTouched(trace) && !runs.entersChangedHelper(trace),
-  );
+export const findNewOutput = (runs: FixedRuns): Node | null =>
+  findOutputIfFree(runs) ?? findOutputIfRefused(runs);
+
+function findOutputIfFree(runs: FixedRuns): Node | null {
+  const paths = listUndisturbedPaths(runs).filter((trace) => isComparable(trace, runs));
   for (const before of paths
     .slice(0, MAX_COMPARED_PATHS)
     .flatMap((path) => [path, ...failAfterRelease(path)])) {
@@ -32,6 +37,36 @@ export function findNewOutput(runs: FixedRuns): Node | null {
   }
   return null;
 }
+
+/** A request that is refused and gives up has no lock to lose, but a `finally` around its acquire sends the release all the same. */
+function findOutputIfRefused(runs: FixedRuns): Node | null {
+  const locks = runs.analysis.locks.filter(
+    ({ keyState, baselineTrace, lifetime }) =>
+      lifetime !== 'leadership' && !isAcquiredElsewhere(keyState) && isComparable(baselineTrace, runs),
+  );
+  for (const lock of locks.slice(0, MAX_COMPARED_PATHS)) {
+    const { trace: before, skipsWork } = runContended(lock);
+    const givesUp = skipsWork || skipsOtherCommand(lock, before);
+    const refusal = contentionPoint(lock.baselineTrace, lock.keyState);
+    const later = before.commands.slice(refusal + 1).flatMap(({ callStack: calls }) => calls);
+    if (!givesUp || before.stopped || !later.some(runs.fixed.isBesideEdit)) continue;
+    const after = runs.replay(pinBranches(before));
+    const attempt = after?.commands[refusal];
+    const cause =
+      attempt && listCausesOfOutput(before, after, runs).find((one) => isSameRequest(one, attempt, after));
+    if (cause) return cause.site;
+  }
+  return null;
+}
+
+/** The work under a lock may consist of commands on other keys. */
+function skipsOtherCommand({ baselineTrace, keyState }: KeyOnPath, refused: Trace): boolean {
+  const count = ({ commands }: Trace): number => commands.filter((one) => !namesKey(one, keyState)).length;
+  return count(refused) < count(baselineTrace);
+}
+
+const isComparable = (trace: Trace, runs: FixedRuns): boolean =>
+  runs.isTouched(trace) && !runs.entersChangedHelper(trace);
 
 /** The same path if the work fails that a `try` awaits after its release. The `catch` may release again. */
 function failAfterRelease(path: Trace): Trace[] {

@@ -4,16 +4,17 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { asEmptyValue, listIdleValues } from '../../project/description/sites/idle-values.js';
-import { chainOf, type Site } from '../../project/description/sites/index.js';
+import { chainOf, isPaired, withCallers, type Site } from '../../project/description/sites/index.js';
 import { searchSites } from '../../project/description/sites/origins.js';
 import { listPrecautions } from '../../project/description/sites/precautions.js';
-import { nodesIn, nodesOfType } from '../../semantic/sources.js';
+import { outcomeAt } from '../../semantic/flow/reply-uses.js';
+import { fileOf, nodesIn, nodesOfType } from '../../semantic/sources.js';
 import { classOf, functionOf, isOfThis } from '../../semantic/syntax/ast.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../support/types.js';
 import type { FixRequest } from '../request.js';
 import type { FileChange } from '../result.js';
-import { caveatAt, type Caveat, type Draft } from './draft.js';
+import type { Caveat, Draft } from './draft.js';
 import { spanBeforeFix, type Verifiers } from './verify.js';
 
 type Subject = Pick<FixRequest, 'file' | 'lock'>;
@@ -26,11 +27,15 @@ export function verifyExtent(
   files: readonly FileChange[],
 ): Caveat[] {
   const writes = files.flatMap((change) => listForeignWrites(change, draft, verifiers));
-  const outputs = verifiers.changed.flatMap((verifier) => verifier.findNewOutput() ?? []);
+  const { precautions, requests } = listCallsWithoutLock(subject, draft, verifiers);
+  const ofRequests = requests.flatMap(({ call }) => verifiers.forNode(call) ?? []);
+  const outputs = [
+    ...[...new Set([...verifiers.changed, ...ofRequests])].flatMap((one) => one.findNewOutput() ?? []),
+    ...precautions.flatMap((site) => (isSilent(site, verifiers) ? [] : site.call)),
+  ];
   return [
     ...writes.map((write): Caveat => ({ change: 'writesState', at: spanBeforeFix(write) })),
     ...outputs.map((site): Caveat => ({ change: 'printsWithoutRace', at: spanBeforeFix(site) })),
-    ...verifyPrecautions(subject, draft, verifiers),
   ];
 }
 
@@ -85,22 +90,42 @@ function listForeignWrites({ path, edits }: FileChange, draft: Draft, verifiers:
 const isOwnLocal = (target: Node): boolean =>
   bindingOf(target)?.scope.variableScope.block === functionOf(target);
 
-/** Runs each request that sends an edited release as a precaution, in whichever file. */
-function verifyPrecautions({ file, lock }: Subject, { moved }: Draft, verifiers: Verifiers): Caveat[] {
-  const [own] = verifiers.changed;
-  if (!lock || !own) return [];
+/** The calls of an edited release that may be made without the lock. They have to be run, even in a file that the fix leaves alone. */
+function listCallsWithoutLock(
+  { file, lock }: Subject,
+  { moved }: Draft,
+  { changed: [own] }: Verifiers,
+): Record<'precautions' | 'requests', Site[]> {
+  if (!lock || !own) return { precautions: [], requests: [] };
   const isEdited = (site: Site): boolean =>
     chainOf(site).some(({ call }) => own.fixed.isInEditedFunction(call));
   const all = searchSites(file, lock);
   // The move of one request leaves a blind command to the others.
-  const compared = all.filter(({ use }) => !moved || use.value);
-  return compared
-    .flatMap((release) => listPrecautions(release, { file, all }))
-    .filter(isEdited)
-    .flatMap(({ call, inner, use }) => {
-      // Without the key, a check in the client skips the command.
-      const first = inner ? call : (use.guard?.read.call ?? call);
-      const output = verifiers.forNode(call)?.followPrecaution(first);
-      return output === 'silent' ? [] : caveatAt('printsWithoutRace', call);
-    });
+  const releases = all.filter(({ use }) => use.role === 'release' && (!moved || use.value));
+  return {
+    precautions: releases.flatMap((release) => listPrecautions(release, { file, all })).filter(isEdited),
+    requests: releases
+      .flatMap(listDoubtfulSites)
+      .filter((site) => isEdited(site) && !file.project.isTest(fileOf(site.call).path)),
+  };
+}
+
+/** Where the paths to a release meet their acquire. If the search has found none on a path, any of its callers may have one. */
+function listDoubtfulSites(site: Site): Site[] {
+  if (site.partners.length > 0) return isOnlyReleaseOfHolder(site) ? [] : [site];
+  return isPaired(site) ? (site.helper?.callers ?? []).flatMap(listDoubtfulSites) : withCallers(site);
+}
+
+/** True if a request gets here only after its acquire has succeeded, and has no other release. */
+const isOnlyReleaseOfHolder = (site: Site): boolean =>
+  site.partners.every(
+    (acquire) =>
+      outcomeAt(site.call, acquire.call) === true &&
+      acquire.partners.every((other) => other.call === site.call || other.use.role !== 'release'),
+  );
+
+function isSilent({ call, inner, use }: Site, verifiers: Verifiers): boolean {
+  // Without the key, a check in the client skips the command.
+  const first = inner ? call : (use.guard?.read.call ?? call);
+  return verifiers.forNode(call)?.followPrecaution(first) === 'silent';
 }
