@@ -28,7 +28,7 @@ const describeRun = (chosen: Traits, before: Files, fixed: Fixed): string =>
 async function fixAndRun(chosen: Traits, options: FixOptions): Promise<Fixed> {
   const before = writeProject(chosen);
   const fixed = await fixProject(before, options);
-  const failure = await checkFixes(chosen, before, fixed, { ioredis, nodeRedis }).catch(String);
+  const failure = await checkFixes(chosen, before, fixed, { ioredis, nodeRedis }, options).catch(String);
   // A long run goes on after a failure, so that it shows all of them.
   expect
     .soft(failure, `SEED=${seed}: ${String(failure)}\n${describeRun(chosen, before, fixed)}`)
@@ -87,8 +87,18 @@ test.each<Partial<Traits>>([
   { layout: 'acquire in try', hasRuntime: true },
   { layout: 'acquire in try', wrapping: 'service' },
   { layout: 'release helper, acquire in try', isSplit: true },
+  { layout: 'release helper, acquire in try', isSplit: true, wrapping: 'service' },
 ])('a check that also stops refused requests still records a lost lease: %j', async (parts) => {
   const { left } = await fixAndRun({ ...plain, release: 'get, del', reader: 'progress', ...parts }, {});
+  expect(left).toEqual([]);
+});
+
+test.each<[Partial<Traits>, FixOptions]>([
+  [{ layout: 'release helper, acquire in try', release: 'get, del' }, { singleFile: true }],
+  [{ layout: 'both helpers, acquire in try', release: 'get, del', hasRuntime: true }, { singleFile: true }],
+  [{ layout: 'object, acquire in try', release: 'unchecked script' }, {}],
+])('a refused request in another file records no loss: %j %j', async (parts, options) => {
+  const { left } = await fixAndRun({ ...plain, isSplit: true, ...parts }, options);
   expect(left).toEqual([]);
 });
 
@@ -118,6 +128,12 @@ describe('the oracle rejects', () => {
     ],
     ['a comparison in the client', {}, { release: 'get, del, else' }, 'after a GET'],
     ['a comparison in node-redis', { client: 'node-redis' }, { release: 'get, del, else' }, 'after a GET'],
+    [
+      'a loss of a refused request',
+      { layout: 'acquire in try', release: 'get, del' },
+      { release: 'get, del, else' },
+      'refused request',
+    ],
     ['an unrecorded loss', {}, { release: 'unchecked script' }, 'not recorded'],
     ['a release that never matches', { value: 'bytes' }, { release: 'get, del' }, 'deep-equal'],
     ['a new value under a reader', { value: 'literal', reader: 'status' }, { value: 'uuid' }, 'deep-equal'],

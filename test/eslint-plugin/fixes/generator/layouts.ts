@@ -104,6 +104,14 @@ export const LAYOUTS: Readonly<Record<string, (parts: Parts) => Layout>> = {
     helpers: `async function unlock(key, owner) {\n${release('key', 'owner')}\n}`,
     body: `${KEY}\n${declare}\n${guarded(`if (!(await ${acquire()})) return 'busy';\n${work}`, `await unlock(key, ${value});`)}`,
   }),
+  'both helpers, acquire in try': ({ declare, value, acquire, release }) => ({
+    helpers: `const lock = (key, owner) => ${acquire('key', 'owner')};\nasync function unlock(key, owner) {\n${release('key', 'owner')}\n}`,
+    body: `${KEY}\n${declare}\n${guarded(`if (!(await lock(key, ${value}))) return 'busy';\n${WORK}`, `await unlock(key, ${value});`)}`,
+  }),
+  'object, acquire in try': (parts) => ({
+    helpers: mutexClass(parts),
+    body: `const mutex = new Mutex(id);\n${guarded(`if (!(await mutex.acquire())) return 'busy';\n${WORK}`, 'await mutex.release();')}`,
+  }),
   'acquire helper': (parts) => ({
     helpers: `async function lock(id) {\n${opening(parts, 'false')}\nreturn ${parts.declare ? 'value' : 'true'};\n}`,
     body: `const value = await lock(id);\nif (!value) return 'busy';\n${guarded(WORK, parts.release(INLINE_KEY))}`,

@@ -8,7 +8,7 @@ import * as lockproof from 'lockproof';
 import { LOST_CHANNEL } from 'lockproof/events';
 import { vi } from 'vitest';
 import { requireOwnProcess } from '../../../support/own-process.js';
-import type { Files, Fixed } from '../fix-project.js';
+import type { Files, Fixed, FixOptions } from '../fix-project.js';
 import { toCommonJs, type Traits } from './programs.js';
 
 interface Reader {
@@ -105,6 +105,18 @@ class Program {
     return seen;
   }
 
+  /** What a request does while another process holds the lock. */
+  async observeRefusal(): Promise<{ losses: number; readsKey: boolean }> {
+    await this.redis.flushall();
+    await this.redis.set(KEY, JSON.stringify('another process'), 'EX', 300);
+    this.losses = 0;
+    const spies = this.readers.map((client) => vi.spyOn(client, 'get'));
+    await this.run(() => Promise.resolve('entered'));
+    const readsKey = spies.some(({ mock }) => mock.calls.length > 0);
+    for (const spy of spies) spy.mockRestore();
+    return { losses: this.losses, readsKey };
+  }
+
   /** Starts a request, and returns a function that lets its work end. */
   private async enter(): Promise<Work> {
     let finish: (result: string) => void = () => undefined;
@@ -117,7 +129,7 @@ class Program {
   }
 
   /** A and B outlive their leases; C holds the lock while they finish. */
-  async race(): Promise<void> {
+  async race(recordsLoss: boolean): Promise<void> {
     const late: Work[] = [];
     for (let count = 0; count < 2; count++) {
       await this.redis.flushall();
@@ -131,7 +143,7 @@ class Program {
       this.losses = 0;
       const result = await finish();
       deepStrictEqual(await this.listKeys(), [`${KEY} 5 min`], "a late request changed C's lock");
-      ok(this.losses > 0 || String(result).includes('lost'), 'a lost lease was not recorded');
+      ok(!recordsLoss || this.losses > 0 || String(result).includes('lost'), 'a lost lease was not recorded');
     }
     deepStrictEqual([await finishC(), await this.listKeys()], ['done', []], 'C could not release');
   }
@@ -161,9 +173,11 @@ export async function checkFixes(
   before: Files,
   { files, applied, left }: Omit<Fixed, 'found'>,
   clients: Clients,
+  { singleFile }: FixOptions = {},
 ): Promise<void> {
   if (applied.length === 0 && left.length > 0) return;
-  const expected = await new Program(before, clients).observe();
+  const original = new Program(before, clients);
+  const [expected, usual] = [await original.observe(), await original.observeRefusal()];
   const fixed = new Program(files, clients);
   requireOwnProcess();
   subscribe(LOST_CHANNEL, fixed.countLoss);
@@ -174,8 +188,12 @@ export async function checkFixes(
     if (!isOverwritten || !applied.some(({ fix }) => fix.id === 'stopWhenLost'))
       deepStrictEqual(seen, expected);
     ok(isOverwritten || fixed.losses === 0, 'a loss was recorded although the lease was held');
+    const refusal = await fixed.observeRefusal();
+    if (applied.every(({ fix }) => fix.kind === 'safe'))
+      ok(refusal.losses <= usual.losses, 'a refused request recorded a loss');
     if (left.length > 0) return;
-    await fixed.race();
+    // A late holder looks like a refused request to a check that both reach, and ESLint cannot stop the latter in another file.
+    await fixed.race(!(singleFile && refusal.readsKey));
     await fixed.raceAfterRead();
   } finally {
     unsubscribe(LOST_CHANNEL, fixed.countLoss);
