@@ -19,7 +19,7 @@ import type { Declined, FileChange, Rewrite } from '../result.js';
 import { SUGGESTIONS } from '../titles.js';
 import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft } from './draft.js';
-import { verifyExtent } from './extent.js';
+import { verifyExtent, verifyOutputOfCallers } from './extent.js';
 import { footprintOf } from './footprint.js';
 import { declineIfRefuted, verifyOtherLocks } from './obligations.js';
 import { assertOwnerIsLetIn, findAddedFinding, isOfPrecaution, verifyArrivals } from './outcome.js';
@@ -180,7 +180,8 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
     ...(draft.onlyNarrows ? [] : verifyOtherLocks(subject, draft, verifiers, files)),
     ...(draft.isCorrection && !draft.onlyNarrows ? [] : compareBehaviour(subject.file, draft, verifiers)),
   ];
-  if (request.file.language) return caveats;
+  if (request.file.language)
+    return caveats.length > 0 ? caveats : verifyOutputOfCallers(request.file, verifiers);
 
   if (!moved) assertOwnerIsLetIn(request, own);
   caveats.push(...verifyArrivals(subject, draft, verifiers));

@@ -7,14 +7,17 @@ import { asEmptyValue, listIdleValues } from '../../project/description/sites/id
 import { chainOf, isPaired, withCallers, type Site } from '../../project/description/sites/index.js';
 import { searchSites } from '../../project/description/sites/origins.js';
 import { listPrecautions } from '../../project/description/sites/precautions.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { outcomeAt } from '../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn, nodesOfType } from '../../semantic/sources.js';
 import { classOf, functionOf, isOfThis } from '../../semantic/syntax/ast.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';
+import { closureOf } from '../../support/groups.js';
 import type { Node, TSESTree } from '../../support/types.js';
 import type { FixRequest } from '../request.js';
 import type { FileChange } from '../result.js';
 import type { Caveat, Draft } from './draft.js';
+import { listCallersOf } from './obligations.js';
 import { spanBeforeFix, type Verifiers } from './verify.js';
 
 type Subject = Pick<FixRequest, 'file' | 'lock'>;
@@ -37,6 +40,21 @@ export function verifyExtent(
     ...writes.map((write): Caveat => ({ change: 'writesState', at: spanBeforeFix(write) })),
     ...outputs.map((site): Caveat => ({ change: 'printsWithoutRace', at: spanBeforeFix(site) })),
   ];
+}
+
+/** Go, Java and Python have no search for sites. So each file is run that calls an edited helper, directly or through another. */
+export function verifyOutputOfCallers(file: OpenFile, verifiers: Verifiers): Caveat[] {
+  const [own] = verifiers.changed;
+  const listCallers = (path: string): string[] =>
+    ((path === file.path ? file : file.open(path))?.locks().commands ?? [])
+      .map(({ command }) => command.callStack)
+      .filter((calls) => own && calls.some(own.fixed.isInEditedFunction))
+      .flatMap((calls) => calls.flatMap(listCallersOf))
+      .filter((caller) => !file.project.isTest(caller));
+  return closureOf([file.path], listCallers)
+    .flatMap((path) => (path === file.path ? [] : (file.open(path) ?? [])))
+    .flatMap((caller) => verifiers.forCaller(caller).findNewOutput() ?? [])
+    .map((site): Caveat => ({ change: 'printsWithoutRace', at: spanBeforeFix(site) }));
 }
 
 const listWrites = (code: Node): Write[] => [

@@ -100,7 +100,7 @@ function checkCaller(
 }
 
 /** The files that may call the function around a helper's call. */
-function listCallersOf(call: Node): string[] {
+export function listCallersOf(call: Node): string[] {
   const helper = functionsAround(call).findLast(calledAs);
   return helper && findFile(call) ? listUserFiles(helper) : [];
 }
