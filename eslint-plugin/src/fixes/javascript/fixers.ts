@@ -207,7 +207,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   uncheckedRelease: {
     write: inTrace(
       ({ reportedCall, file, lock }) =>
-        warnInHolders(reportedCall.call, file, lock) ?? warnWhenLost(reportedCall, file, lock),
+        warnInHolders(reportedCall.call, file, lock) ?? warnWhenLost(reportedCall, lock.acquire),
     ),
   },
   unguardedScript: WHOLE_LOCK,

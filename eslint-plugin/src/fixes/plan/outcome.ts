@@ -109,7 +109,7 @@ export function findAddedFinding(
     const release = script
       ? { call: script.call, command: script, keyNode: null }
       : lock?.releases.findLast(({ call }) => call.range[0] <= offset);
-    return !!release && !!lock && !!unlessDeclined(() => warnWhenLost(release, file, lock));
+    return !!release && !!unlessDeclined(() => warnWhenLost(release, lock?.acquire ?? null));
   };
   // The rule does not report a reply that is tested.
   const isSettled = (site: Node): boolean =>

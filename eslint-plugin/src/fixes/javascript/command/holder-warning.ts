@@ -1,5 +1,5 @@
 /**
- * Logs a lost lock at the holder's call of a release helper, if other requests call that helper as a precaution.
+ * Logs a lost lock at the holder's call of a release helper, if other requests call that helper as a precaution, or after a refusal.
  *
  *     async function unlock(key, token) {               async function unlock(key, token) {
  *       await redis.eval(RELEASE, 1, key, token);         return await redis.eval(RELEASE, 1, key, token);
@@ -27,16 +27,19 @@ import { findAwaitingStatement } from './match/reply.js';
 import { writeHeldFlag } from './write/held.js';
 import { checkReply, writeIsFailure, writeLossWarning } from './write/loss.js';
 
-/** Null if only holders send the release. @throws {Obstacle} if its helper cannot return the reply to them */
+/**
+ * Null if only holders send the release. A warning within the helper is then tried, as it is if no flag can keep a refused request silent.
+ * @throws {Obstacle} if there is a precaution, and the helper cannot return the reply to the holders
+ */
 export function warnInHolders(release: Node, file: OpenFile, lock: FileLock): Draft | null {
   const all = searchSites(file, lock);
   const site = all.flatMap(withCallers).find(({ call }) => call === release);
   const [precaution] = site ? listPrecautions(site, { file, all }) : [];
-  if (!site || !precaution) return null;
-  const holders = site.helper?.callers.filter(isPaired) ?? [];
+  const holders = site?.helper?.callers.filter(isPaired) ?? [];
+  if (!site || !(precaution ?? holders.some(matchHeldFlagAt))) return null;
   const returned = returnReply(site);
   if (!site.helper || !returned || holders.some((one) => listPrecautions(one, { file, all }).length > 0))
-    decline('sharedWithPrecaution', precaution.call);
+    return precaution ? decline('sharedWithPrecaution', precaution.call) : null;
   const names = new Names();
   return {
     title: 'warnWhenLost',

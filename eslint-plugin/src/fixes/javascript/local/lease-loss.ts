@@ -1,10 +1,7 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
 import { failsHealthyWork, type Finding } from 'lockproof-engine';
 import { contains, isFunction, isLoop } from 'lockproof-engine/syntax';
-import type { FileLock, LockCall } from '../../../locks/index.js';
-import { withCallers } from '../../../project/description/sites/index.js';
-import { searchSites } from '../../../project/description/sites/origins.js';
-import type { OpenFile } from '../../../project/interfaces.js';
+import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
@@ -16,11 +13,11 @@ import { statementOf, statementsIn } from '../../../semantic/syntax/statements.j
 import { asConstant } from '../../../semantic/syntax/variables.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { matchHeldFlag, matchRefusedCallers } from '../command/match/held.js';
+import { matchHeldFlag } from '../command/match/held.js';
 import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.js';
 import { existingRef } from '../command/token-ref.js';
 import { listTriesAround } from '../command/unhandled.js';
-import { skipRefusedCallers, writeHeldFlag } from '../command/write/held.js';
+import { writeHeldFlag } from '../command/write/held.js';
 import { checkReply, writeIsFailure, writeLossWarning, writeWorkFailure } from '../command/write/loss.js';
 import { insertParameter } from '../signature/write.js';
 import {
@@ -38,14 +35,9 @@ import { findBatchReply } from './batch-reply.js';
 
 export function warnWhenLost(
   { call, command, keyNode }: Pick<LockCall, 'call' | 'command' | 'keyNode'>,
-  file: OpenFile,
-  lock: FileLock,
+  acquire: LockCall | null,
 ): Draft {
-  const [names, { acquire }] = [new Names(), lock];
-  const site = searchSites(file, lock)
-    .flatMap(withCallers)
-    .find((one) => one.call === call);
-  const skipped = site ? skipRefusedCallers(matchRefusedCallers(site), names) : [];
+  const names = new Names();
   const needed = acquire && matchHeldFlag(acquire.call, call);
   const flag = needed && writeHeldFlag(needed, names);
   const [token] = command?.args ?? [];
@@ -56,14 +48,14 @@ export function warnWhenLost(
   const [warning, condition] = [writeLossWarning(call, isHandle ? null : keyNode), held ? `${held} && ` : ''];
   if (command?.callback) {
     if (held) decline('answersCallback', call);
-    return { title: 'warnWhenLost', edits: [...skipped, ...checkReplyInCallback(names, command, warning)] };
+    return { title: 'warnWhenLost', edits: checkReplyInCallback(names, command, warning) };
   }
   const batch = command?.queued ? findBatchReply(command) : null;
   if (!batch && !isDropped(call)) decline('replyPassedOn', call);
   const check = batch
     ? checkReply(names, batch.exec, 'replies', warning, (name) => condition + batch.writeIsZero(name))
     : checkReply(names, call, 'released', warning, (name) => condition + writeIsFailure(call, name));
-  return { title: 'warnWhenLost', edits: [...skipped, ...(flag?.edits ?? []), ...check] };
+  return { title: 'warnWhenLost', edits: [...(flag?.edits ?? []), ...check] };
 }
 
 /** Runs a statement at the start of the callback if the reply is 0. After an error there is no reply. */
