@@ -192,7 +192,8 @@ export class Workbench {
     await poll(`the menu entry ${title}`, async () => {
       // The menu closes when anything else takes the focus.
       if ((await this.page.locator(MENU_ENTRY).count()) === 0) await this.openQuickFixes(...this.#menuPlace);
-      if ((await focused.count()) > 0 && (await focused.innerText()).trim() === title) return true;
+      // Unlike `innerText`, this does not wait for a menu that has closed meanwhile.
+      if ((await focused.allInnerTexts())[0]?.trim() === title) return true;
       await this.page.keyboard.press('ArrowDown');
       return false;
     });
