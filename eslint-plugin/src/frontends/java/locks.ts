@@ -53,8 +53,11 @@ const isObject = (on: Syntax, file: JavaFile): boolean =>
   /^R(?!\w*Lock\b)[A-Z][a-z]\w+$/.test(declaredType(on, file)) ||
   /redisson(?:Client)?(?:\(\))?\s*\.get(?!\w*Lock\b)[A-Z]\w+\([^]*\)$/i.test(on.text);
 
+/** Redisson's types, such as `RLock`, `RFencedLock` and `RedissonMultiLock`. A `RedisLock` is the project's own. */
+const LOCK_TYPE = /^(?:(?:R|R[A-Z]\w*|Redisson\w*)?Lock|var)$/;
+
 const isLock = (on: Syntax, file: JavaFile): boolean =>
-  findFactory(on, file) !== null || /^(?:R\w*Lock|Lock|var)$/.test(declaredType(on, file));
+  findFactory(on, file) !== null || LOCK_TYPE.test(declaredType(on, file));
 
 /**
  * `tryLock(3, SECONDS)` sets the wait; `tryLock(3, 8, SECONDS)` also sets the lease. A lease of -1 enables
