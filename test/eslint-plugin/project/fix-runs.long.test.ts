@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ESLINT } from '../../runtime/cli/lockproof.js';
+import { ESLINT, ORDERED_ENV } from '../../runtime/cli/lockproof.js';
 import { LINTER, project } from '../../runtime/cli/project.js';
 import { fixProject, manifest } from '../fixes/fix-project.js';
 import { readCase } from '../fixes/golden/case-file.js';
@@ -18,9 +18,6 @@ function sortScripts(text = ''): string {
   return text.replaceAll(script, () => sorted.shift() ?? '');
 }
 
-/** ESLint lints each file as soon as it has been read. With one thread for reading, that is the order of its arguments. */
-const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
-
 test.each([
   ['steps/helper-that-retries-another', 2, 'the same'],
   ['steps/helper-that-retries-another', 3, 'alternating'],
@@ -33,7 +30,7 @@ test.each([
   const sorted = Object.keys(files).sort();
   const statuses = Array.from({ length: runs }, (_, run) => {
     const paths = order === 'alternating' && run % 2 === 1 ? sorted.toReversed() : sorted;
-    return spawnSync(process.execPath, [...ESLINT, '--fix', ...paths], { cwd, env }).status;
+    return spawnSync(process.execPath, [...ESLINT, '--fix', ...paths], { cwd, env: ORDERED_ENV }).status;
   });
   expect(statuses.at(-1)).toBe(0);
   const expected = await fixProject(files, { singleFile: true });

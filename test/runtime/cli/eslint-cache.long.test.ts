@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { IMPORT, PLAIN, section } from './helper-project.js';
-import { ESLINT } from './lockproof.js';
+import { ESLINT, ORDERED_ENV } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
 
 const CONFIG = "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];\n";
@@ -19,8 +19,9 @@ test.each([
     'locks.js': PLAIN,
     'cache/notes.txt': '',
   });
-  const fix = () =>
-    spawnSync(process.execPath, [...ESLINT, '--cache', ...flags, '--fix', '.'], { cwd }).status;
+  // The caller comes first, so the first run caches it as clean. The second run fixes it, and the third edits nothing.
+  const args = [...ESLINT, '--cache', ...flags, '--fix', 'bill.js', 'locks.js'];
+  const fix = () => spawnSync(process.execPath, args, { cwd, env: ORDERED_ENV }).status;
   expect([fix(), fix(), fix()].at(-1)).toBe(0);
   expect(readFileSync(join(cwd, 'bill.js'), 'utf8')).toContain('unlock(key, token)');
   expect(existsSync(join(cwd, kept))).toBe(true);

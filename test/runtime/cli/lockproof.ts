@@ -16,6 +16,9 @@ const BIN = join(root, 'runtime/bin/lockproof.js');
 /** The arguments with which Node runs ESLint. */
 export const ESLINT = [...V8_FLAGS, join(root, 'node_modules/eslint/bin/eslint.js')];
 
+/** ESLint lints each file as soon as it has been read. With one thread for reading, that is the order of its arguments. */
+export const ORDERED_ENV = { ...process.env, UV_THREADPOOL_SIZE: '1' };
+
 export interface Run {
   code: number | null;
   stdout: string;
