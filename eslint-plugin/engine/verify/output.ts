@@ -1,7 +1,6 @@
 /** Finds what a fix prints although no other request has taken the lock. */
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { callStack } from '../explore/call-stack.js';
-import { namesKey } from '../explore/commands.js';
 import { execute } from '../explore/execute.js';
 import { catchAround, lastCallCaughtBy } from '../explore/failures.js';
 import { flipBranch } from '../explore/plan.js';
@@ -11,6 +10,7 @@ import type { TraceEvent } from '../interpreter/run.js';
 import { leavesOf } from '../interpreter/values.js';
 import { contentionPoint, runContended } from '../lock/contended-run.js';
 import type { KeyOnPath } from '../lock/key-on-path.js';
+import { listWork } from '../lock/work.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import { causes, keysWith, type Command } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -61,7 +61,10 @@ function findOutputIfRefused(runs: FixedRuns): Node | null {
 
 /** The work under a lock may consist of commands on other keys. */
 function skipsOtherCommand({ baselineTrace, keyState }: KeyOnPath, refused: Trace): boolean {
-  const count = ({ commands }: Trace): number => commands.filter((one) => !namesKey(one, keyState)).length;
+  const count = (trace: Trace): number =>
+    listWork(trace, keyState.acquire, keyState, [0, trace.events.length]).filter(
+      ({ kind }) => kind === 'command',
+    ).length;
   return count(refused) < count(baselineTrace);
 }
 
