@@ -28,12 +28,14 @@ export function verifyOutput(subject: Subject, draft: Draft, verifiers: Verifier
 /** Go, Java and Python have no search for sites. So each file is run that names an edited helper, or a function that a run has led there. */
 export function verifyOutputOfCallers(file: OpenFile, verifiers: Verifiers): Caveat[] {
   const [own] = verifiers.changed;
-  const listCallers = (path: string): string[] =>
-    ((path === file.path ? file : file.open(path))?.locks().commands ?? [])
+  const listCallers = (path: string): string[] => {
+    const stacks = ((path === file.path ? file : file.open(path))?.locks().commands ?? [])
       .map(({ command }) => command.callStack)
-      .filter((calls) => own && calls.some(own.fixed.isInEditedFunction))
-      .flatMap((calls) => calls.flatMap(listCallersOf))
+      .filter((calls) => own && calls.some(own.fixed.isInEditedFunction));
+    return [...new Set(stacks.flat())]
+      .flatMap(listCallersOf)
       .filter((caller) => !file.project.isTest(caller));
+  };
   return closureOf([file.path], listCallers)
     .flatMap((path) => (path === file.path ? [] : (file.open(path) ?? [])))
     .flatMap((caller) => verifiers.forCaller(caller).findNewOutput() ?? [])
