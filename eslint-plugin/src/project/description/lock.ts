@@ -2,13 +2,14 @@
 import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import type { Reach } from '../../semantic/reach.js';
+import { fileOf } from '../../semantic/sources.js';
 import { getOrInsert } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
 import type { OpenFile } from '../interfaces.js';
 import { isTokenJudgedAtCallers } from '../helpers/token-callers.js';
 import type { Search } from './sites/callers.js';
-import { isPaired, type Site } from './sites/index.js';
+import { isPaired, listAcquiring, type Site } from './sites/index.js';
 import { perAcquisitionClass } from './sites/own-object.js';
 import { RouteRecord } from './sites/record.js';
 import { findRequests } from './sites/requests.js';
@@ -60,6 +61,14 @@ const ASSUMES_OWN_TOKEN: readonly BasisName[] = ['calledOnce', 'callerToken', 't
 
 const SLOT_DEFECTS: ReadonlySet<Defect> = new Set(['lostRelease', 'sharedSlot']);
 
+/** A file that only releases does not see what is stored. The runs of the acquire's file, or of a caller's, do. */
+function storesFaultyToken({ call }: Site, file: OpenFile): boolean {
+  const locks = file.open(fileOf(call).path)?.locks();
+  return !!locks
+    ?.findingsOf(...TOKEN_DEFECTS)
+    .some(({ lock }) => lock.commands.some(({ command }) => command.callStack.includes(call)));
+}
+
 function describeValue(file: OpenFile, lock: FileLock, sites: readonly Site[]): LockDescription['value'] {
   const { acquire, token, bases } = lock;
   const defectsAmong = (...defects: readonly Defect[]): Defect[] =>
@@ -79,9 +88,10 @@ function describeValue(file: OpenFile, lock: FileLock, sites: readonly Site[]): 
   // Only callers in the project can show that an argument is unique, and they have had no reason to if no release compares it.
   const isCompared = sites.some(({ use }) => use.role === 'release' && use.value);
   const isUnproven = restsOn('callerToken') && !(isCompared && isTokenJudgedAtCallers(file, lock));
+  const isOwn = acquire ? token.isOwn : !listAcquiring(sites).some((site) => storesFaultyToken(site, file));
   return {
     isAccepted,
-    isUnique: isAccepted && (!acquire || token.isOwn) && !restsOn('singleHolder') && !isShared && !isUnproven,
+    isUnique: isAccepted && isOwn && !restsOn('singleHolder') && !isShared && !isUnproven,
     isMisplaced: defects.includes('sharedSlot') && defects.every((defect) => SLOT_DEFECTS.has(defect)),
     plainSet: acquire && defectsAmong('checkThenSet', 'setWithoutNx').length > 0 ? acquire.call : null,
   };
