@@ -53,7 +53,7 @@ export function listOtherUsesOfKey(
   const flow = followKey(fileOf(acquire.call), [{ node, stack }]);
   const record = recordOf(file, lock);
   const { uses, gaps, findReaders } = describeFlow(
-    lock,
+    { file, lock },
     {
       ...flow,
       complete: () => ({ ...flow.complete(), sinks: flow.complete().sinks.filter(counts) }),

@@ -6,7 +6,6 @@ import { findFile, SearchTooLarge } from '../../../semantic/sources.js';
 import { keyReadingOf } from '../../../semantic/strings/evaluate.js';
 import type { OpenFile } from '../../interfaces.js';
 import { descriptionOf } from '../lock.js';
-import type { JavaScriptUse } from '../uses/index.js';
 import { isAcquire, type Site } from './index.js';
 import { isRecursive, leavesLockHeld } from './requests.js';
 import { keyAt } from './same-key.js';
@@ -14,8 +13,8 @@ import { keyAt } from './same-key.js';
 /** The sites of a lock, or none if the project is too large to search for them. */
 export function searchSites(file: OpenFile, lock: FileLock): readonly Site[] {
   try {
-    const { all, uses } = descriptionOf(file, lock, PROJECT);
-    const home = all.some(isAcquire) ? null : (findHelperLock(file, lock) ?? findHiddenAcquire(file, uses));
+    const { all } = descriptionOf(file, lock, PROJECT);
+    const home = all.some(isAcquire) ? null : findHelperLock(file, lock);
     return home ? descriptionOf(home.file, home.lock, PROJECT).all : all;
   } catch (error) {
     if (error instanceof SearchTooLarge) return [];
@@ -23,27 +22,12 @@ export function searchSites(file: OpenFile, lock: FileLock): readonly Site[] {
   }
 }
 
-interface Home {
-  readonly file: OpenFile;
-  readonly lock: FileLock;
-}
-
 /** A file that only calls a release helper need not spell the key, so the search starts from that helper. */
-function findHelperLock(file: OpenFile, { commands }: FileLock): Home | null {
+function findHelperLock(file: OpenFile, { commands }: FileLock): { file: OpenFile; lock: FileLock } | null {
   for (const call of new Set(commands.flatMap(({ command }) => command.callStack.toReversed()))) {
     const path = findFile(call)?.path ?? file.path;
     const other = path === file.path ? null : file.open(path);
     const lock = other?.locks().locks.find(({ releases }) => releases.some((one) => one.call === call));
-    if (other && lock) return { file: other, lock };
-  }
-  return null;
-}
-
-/** If a wrapper passes its options on, only a run in the caller's file shows that its SET acquires. The search then starts there. */
-function findHiddenAcquire(file: OpenFile, uses: readonly JavaScriptUse[]): Home | null {
-  for (const { call, path, role, command } of uses) {
-    const other = role === 'overwrite' && command.options.hidden ? file.open(path) : null;
-    const lock = other?.locks().locks.find(({ acquire }) => acquire?.call === call);
     if (other && lock) return { file: other, lock };
   }
   return null;

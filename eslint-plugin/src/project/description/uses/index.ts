@@ -22,7 +22,7 @@ import { findGuard, type Guard } from './guard.js';
 import { attachOptionalCheck } from './optional-check.js';
 import { describeReader } from './readers.js';
 import { refineRole } from './roles.js';
-import { readSink, type Unexplained } from './sinks.js';
+import { readSink, readSinkInProject, type Unexplained } from './sinks.js';
 import { attachTokenChecks, type TokenCheck } from './token-check.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
 import { getOrInsert } from '../../../support/groups.js';
@@ -58,7 +58,7 @@ export interface KeyUses {
 export function findUses(file: OpenFile, lock: FileLock): KeyUses {
   const record = recordOf(file, lock);
   return getOrInsert(described, record, () =>
-    describeFlow({ ...lock, lifetime: lifetimeOf(file, lock) }, record.flow(), record.uses),
+    describeFlow({ file, lock: { ...lock, lifetime: lifetimeOf(file, lock) } }, record.flow(), record.uses),
   );
 }
 
@@ -67,7 +67,7 @@ const described = new WeakMap<LockRecord, KeyUses>();
 /** The uses that the cheap part of the search finds. They can rule a fix out, but not allow one. */
 export function findEvidentUses(file: OpenFile, lock: FileLock): JavaScriptUse[] {
   const { sinks } = recordOf(file, lock).flow().evident;
-  return refineRoles(listDistinctUses(sinks.map((sink) => readSink(sink, lock, listActs(lock)))));
+  return refineRoles(listDistinctUses(sinks.map((sink) => readSinkInProject(sink, file, lock))));
 }
 
 /** The uses that need no search: the lock's own commands, and those of its helpers. Others may exist. */
@@ -138,14 +138,14 @@ export function findTracedUses(
  * @param calls those that bind the acquire's key, if the flow is that of one caller
  */
 export function describeFlow(
-  lock: FileLock,
+  { file, lock }: { readonly file: OpenFile; readonly lock: FileLock },
   flow: KeyFlow,
   seen: readonly Use[],
   calls: CallStack = [],
 ): KeyUses {
   const acts = listActs(lock);
   const { sinks, gaps } = flow.complete();
-  const found = sinks.map((sink) => ({ node: sink.node, use: readSink(sink, lock, acts) }));
+  const found = sinks.map((sink) => ({ node: sink.node, use: readSinkInProject(sink, file, lock) }));
   const unexplained = found.flatMap(({ node, use }) =>
     typeof use === 'string' ? asUse(use, spanOf(node)) : [],
   );

@@ -1,11 +1,12 @@
 /** Reads one place that a key reaches: as a command on the lock, as harmless, or as unexplained. */
 import type { Effect } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
-import type { FileLock, LockCall } from '../../../locks/index.js';
+import { listActs, type FileLock, type LockCall } from '../../../locks/index.js';
+import type { OpenFile } from '../../interfaces.js';
 import type { UseFact } from '../../records/index.js';
 import { calledOn, calleeName, wrapped } from '../../../semantic/syntax/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/redis/commands.js';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { implementationsOf } from '../../../semantic/resolution/targets.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -123,14 +124,10 @@ export function readSink(
     key = unpackKey(varying);
   }
   const lockCall = acts.find((one) => one.call === call);
-  // A wrapper may build its options, so that only a run shows which of its calls is the acquire.
-  const hasAcquired =
-    command.options.hidden &&
-    lock.commands.some(
-      ({ command: { callStack }, effect }) =>
-        effect.kind === 'acquire' && callStack[0] === sender && callStack.includes(call),
-    );
-  const isAcquire = sent === 'acquire' || hasAcquired || (!!lockCall && lockCall === lock.acquire);
+  const isAcquire =
+    sent === 'acquire' ||
+    (command.options.hidden && hasAcquired(lock, command, call)) ||
+    (!!lockCall && lockCall === lock.acquire);
   const described =
     isAcquire && command.op !== 'script'
       ? { role: 'acquire' as const, value: command.value }
@@ -142,6 +139,27 @@ export function readSink(
   return role === 'acquire'
     ? { ...use, value: liftOperand(serialisedOperandOf(use) ?? value, wrappers, valueParameterOf) }
     : { ...use, value: liftOperand(value, wrappers) };
+}
+
+/** A wrapper may build its options, so that only a run shows which of its calls acquire. */
+const hasAcquired = ({ commands }: FileLock, { call: sender }: RedisCommand, call: CallExpression): boolean =>
+  commands.some(
+    ({ command: { callStack }, effect }) =>
+      effect.kind === 'acquire' && callStack[0] === sender && callStack.includes(call),
+  );
+
+/** Reads a sink in any file. The lock's own runs do not reach another request's call of a wrapper, so that file's runs are asked. */
+export function readSinkInProject(
+  sink: KeySink,
+  file: OpenFile,
+  lock: FileLock,
+): JavaScriptUse | Unexplained | null {
+  const acts = listActs(lock);
+  const use = readSink(sink, lock, acts);
+  if (typeof use === 'string' || use?.role !== 'overwrite' || !use.command.options.hidden) return use;
+  const others = file.open(use.path)?.locks().locks ?? [];
+  const isAcquire = others.some((other) => hasAcquired(other, use.command, use.call));
+  return isAcquire ? readSink(sink, lock, acts, 'acquire') : use;
 }
 
 /** What a function that lists keys, or one that it hands them to, does with their values. Null if it reads none. */
