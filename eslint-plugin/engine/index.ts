@@ -12,7 +12,7 @@ export { isBlindDefect, listFaultyCommands } from './checkers/result/faulty-comm
 export { callsBelow, commonCall } from './explore/call-stack.js';
 export * from './checkers/public.js';
 export { storesArgumentOf } from './checkers/spares-successor/token-site.js';
-export { isTokenAdvice, tokenOf, type Token } from './checkers/spares-successor/token-sources.js';
+export { isTokenAdvice, tokenOf, type Token } from './lock/token-sources.js';
 export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
 export { isSameRequest } from './explore/trace-queries.js';
 export * from './classify/public.js';

@@ -9,7 +9,7 @@ import { idOfCaller } from '../checkers/lifetime/index.js';
 import type { FindingCollector } from '../checkers/result/collector.js';
 import type { Sighting } from '../checkers/result/findings.js';
 import { openSection, siteIn, type Section } from '../checkers/section/section.js';
-import { isTokenAdvice } from '../checkers/spares-successor/token-sources.js';
+import { isTokenAdvice } from '../lock/token-sources.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isLock, type ClassifiedKey } from '../classify/index.js';
 import { isSectionOfOtherFile } from '../explore/called-sections.js';

@@ -2,7 +2,7 @@
 import type { Section } from '../checkers/section/section.js';
 import { comparesWithOwnRead } from '../checkers/spares-successor/expired-lease.js';
 import { findTokenSite } from '../checkers/spares-successor/token-site.js';
-import { makerOf } from '../checkers/spares-successor/token-sources.js';
+import { makerOf } from '../lock/token-sources.js';
 import { keepsTokenToItself } from '../checkers/spares-successor/two-requests/release-token.js';
 import { comparesToken, initialValue } from '../explore/commands.js';
 import { keyOfRequest } from '../explore/overlap.js';

@@ -1,7 +1,7 @@
 /** Answers the planner's questions about a fix from the runs of the fixed program: is the race gone, and is all else as it was? */
 import { listFaultyCommands } from '../checkers/result/faulty-commands.js';
 import type { Finding, LockOnPath } from '../checkers/result/findings.js';
-import { isTokenAdvice } from '../checkers/spares-successor/token-sources.js';
+import { isTokenAdvice } from '../lock/token-sources.js';
 import { replayTwoRequests } from '../checkers/spares-successor/two-requests/index.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import type { Trace } from '../explore/trace.js';

@@ -14,7 +14,7 @@ import { tracesWithKey } from '../../lock/trace-index.js';
 import { hasEffect, triesToRelease } from '../../lock/uses.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
-import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../spares-successor/token-sources.js';
+import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../../lock/token-sources.js';
 
 /**
  * An `acquire(key)` helper returns with its key held too, but its caller goes on to work and release. A whole request answers a

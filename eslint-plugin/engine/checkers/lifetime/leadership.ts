@@ -12,7 +12,7 @@ import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { lastName } from '../../syntax.js';
 import { findUnreadCaller } from '../guesses/handed-functions.js';
-import { makerOf } from '../spares-successor/token-sources.js';
+import { makerOf } from '../../lock/token-sources.js';
 import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.js';
 
 interface Paths {

@@ -13,7 +13,7 @@ import { contains, type Node, type Program } from '../../syntax.js';
 import type { KeyContext, Report } from '../context.js';
 import { findGuess } from '../guesses/index.js';
 import type { LifeOf } from '../lifetime/index.js';
-import { isTokenAdvice } from '../spares-successor/token-sources.js';
+import { isTokenAdvice } from '../../lock/token-sources.js';
 import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
 

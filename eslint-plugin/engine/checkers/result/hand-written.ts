@@ -3,7 +3,7 @@ import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { comparesToken } from '../../explore/commands.js';
 import { hasTrait } from '../../knowledge/defects.js';
 import { commandsWith } from '../../lock/uses.js';
-import { isUnique, tokenSourcesOf } from '../spares-successor/token-sources.js';
+import { isUnique, tokenSourcesOf } from '../../lock/token-sources.js';
 import type { Finding, LockOnPath } from './findings.js';
 
 export function findHandWrittenLocks(

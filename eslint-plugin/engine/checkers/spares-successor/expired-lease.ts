@@ -36,7 +36,7 @@ import { listScriptBranches } from '../releases/scripts.js';
 import { siteIn } from '../section/section.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { describeNonHolder } from './non-holder.js';
-import { tokenSourcesOf } from './token-sources.js';
+import { tokenSourcesOf } from '../../lock/token-sources.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report, restOn } = lock;

@@ -6,7 +6,7 @@ import { isOwnerName } from '../../knowledge/vocabulary.js';
 import { eventIds, runContended } from '../../lock/contended-run.js';
 import { commandsWith } from '../../lock/uses.js';
 import type { KeyContext } from '../context.js';
-import { isProcessProperty, tokenSourcesOf } from './token-sources.js';
+import { isProcessProperty, tokenSourcesOf } from '../../lock/token-sources.js';
 import { isMainLoop, runsInPool } from './two-requests/concurrency.js';
 
 /** The host name identifies a process together with its id, or with the time at which it started. */

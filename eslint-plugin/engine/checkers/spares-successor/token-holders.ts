@@ -4,7 +4,7 @@ import { fresh, leavesOf, propertyIn, type Fresh, type Value } from '../../inter
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { sectionOf, type HeldKey } from '../section/traced-work.js';
-import { tokenSourcesOf } from './token-sources.js';
+import { tokenSourcesOf } from '../../lock/token-sources.js';
 
 export interface TokenHolder {
   /** An argument or receiver of the acquire or of the release, or the acquire itself for its result. */

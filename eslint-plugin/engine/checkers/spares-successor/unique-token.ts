@@ -18,7 +18,7 @@ import { storesOwnerId } from '../lifetime/hold.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { isOwnedByProcess } from './process-owner.js';
 import { findTokenSite } from './token-site.js';
-import { makerOf, tokenOf, valueDefectOf } from './token-sources.js';
+import { makerOf, tokenOf, valueDefectOf } from '../../lock/token-sources.js';
 
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);

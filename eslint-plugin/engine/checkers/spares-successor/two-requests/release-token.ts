@@ -8,7 +8,7 @@ import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
 import { dependsOnInput } from '../../../models/redis/keys.js';
 import type { Command } from '../../../models/redis/server.js';
 import type { KeyContext } from '../../context.js';
-import { isCutFromParts } from '../token-sources.js';
+import { isCutFromParts } from '../../../lock/token-sources.js';
 
 /** True if the release gets neither the part of the value that identifies this acquisition, nor a token from its own caller. */
 export function comparesUntracedValue(lock: KeyContext, release: Command): boolean {

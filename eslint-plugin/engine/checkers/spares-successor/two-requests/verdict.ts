@@ -16,7 +16,7 @@ import type { Command, KeyState } from '../../../models/redis/server.js';
 import type { FunctionNode, Node } from '../../../syntax.js';
 import type { KeyContext } from '../../context.js';
 import { listFailurePaths } from '../release-after-failure.js';
-import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
+import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../../../lock/token-sources.js';
 import { findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
 import { runTwoRequests, type OverlapResult } from './outcome.js';
 import { findReasonNotToOverlap } from './overlap-rules.js';
