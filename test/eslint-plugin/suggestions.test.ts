@@ -39,14 +39,15 @@ async function afterLateRelease(side: Side): Promise<string | null> {
   return redis.get(`stock:lock:${side}`);
 }
 
-/** The text after the fix of one report. */
+/** The text after the fix of one report, or after its first suggestion. */
 async function fixedAt(index: number, path: string): Promise<string> {
   const text = readFileSync(path, 'utf8');
   // A project of its own, because the doubles of this repository's tests would make the fix unsafe.
   const cwd = copyOutside(dirname(path));
   writeFileSync(join(cwd, 'package.json'), manifest(true, { type: 'module' }));
   const { messages } = await lint(text, join(cwd, basename(path)), { cwd });
-  const { range, text: added } = messages[index]?.fix ?? { range: [0, 0], text: '' };
+  const { range, text: added } = messages[index]?.fix ??
+    messages[index]?.suggestions?.[0]?.fix ?? { range: [0, 0], text: '' };
   return text.slice(0, range[0]) + added + text.slice(range[1]);
 }
 

@@ -38,13 +38,15 @@ async function assessStepDown(assignment: string) {
   return { kind: fix.kind, changes: fix.changes.map(({ en }) => en) };
 }
 
-test('a draft that writes false into a field for a number or null is unsafe', async () => {
+const RESETS = `${CHANGES.resetsState.en} (line 25)`;
+
+test('a draft that writes false into a field for a number or null names that value', async () => {
   expect(await assessStepDown('this.lane = false')).toEqual({
     kind: 'unsafe',
-    changes: [`${CHANGES.writesState.en} (line 25)`],
+    changes: [`${CHANGES.writesState.en} (line 25)`, RESETS],
   });
 });
 
-test('the same draft is safe with the null that the project writes itself', async () => {
-  expect(await assessStepDown('this.lane = null')).toEqual({ kind: 'safe', changes: [] });
+test('the null that the project writes itself is only a reset', async () => {
+  expect(await assessStepDown('this.lane = null')).toEqual({ kind: 'unsafe', changes: [RESETS] });
 });

@@ -89,7 +89,8 @@ test.each<Partial<Traits>>([
   { layout: 'release helper, acquire in try', isSplit: true },
   { layout: 'release helper, acquire in try', isSplit: true, wrapping: 'service' },
 ])('a check that also stops refused requests still records a lost lease: %j', async (parts) => {
-  const { left } = await fixAndRun({ ...plain, release: 'get, del', reader: 'progress', ...parts }, {});
+  const chosen: Traits = { ...plain, release: 'get, del', reader: 'progress', ...parts };
+  const { left } = await fixAndRun(chosen, { apply: 'unsafe' });
   expect(left).toEqual([]);
 });
 

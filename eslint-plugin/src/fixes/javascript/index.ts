@@ -43,8 +43,13 @@ function finishDraft(request: FixRequest, candidate: Candidate): Candidate {
   if (!isDraft(candidate)) return candidate;
   const firstStep = (path: string): Candidate =>
     finishDraft(request, findFirstStep(request, candidate, path));
-  return catchObstacle(() => cleanUpDraft(request.file, { ...candidate, firstStep }));
+  const { caveats: all = [] } = candidate;
+  const unshown = all.filter(({ change }) => UNSHOWN.has(change));
+  const caveats = all.filter((one) => !unshown.includes(one));
+  return catchObstacle(() => cleanUpDraft(request.file, { ...candidate, caveats, unshown, firstStep }));
 }
+
+const UNSHOWN: ReadonlySet<string> = new Set(['flagForCheck', 'newThrow', 'replacesWrapper', 'resetsState']);
 
 /** Without a move, a fix has a step if it edits only the reported file and, in one other, adds the copy of a wrapper. */
 function findFirstStep({ file }: FixRequest, draft: Draft, path: string): Candidate {

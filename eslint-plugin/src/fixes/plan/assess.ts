@@ -40,6 +40,8 @@ export interface Assessment {
   readonly fix: Rewrite;
   /** True if the fix is safe, or would be but for a finding that it uncovers. No other unsafe fix does better then. */
   readonly isFaithful: boolean;
+  /** True if nothing but a premise keeps the fix from being safe. */
+  readonly isVerified: boolean;
 }
 
 /** @throws {Obstacle} if the edits conflict, or do not remove the finding */
@@ -63,6 +65,9 @@ export function assessDraft(
     caveats.push({ change: 'suggestOnly' });
   if (request.lock && request.lock.confidence !== 'confirmed' && !draft.onlyNarrows)
     caveats.push({ change: 'unconfirmed' });
+  const isFaithful = caveats.every(({ change }) => change === 'addsFinding');
+  const isVerified = caveats.length === 0;
+  caveats.push(...(draft.unshown ?? []));
   const describe = ({ change, at }: Caveat): Text => withLocation(CHANGES[change], file, at);
   const [only, another] = files;
   const isLocal = only?.path === file.path && !another && !file.language && !draft.signatures?.length;
@@ -76,7 +81,7 @@ export function assessDraft(
     notes: [...listFurtherTests(caveats), ...(draft.notes ?? [])].map(describe),
     needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
   };
-  return { fix, isFaithful: caveats.every(({ change }) => change === 'addsFinding') };
+  return { fix, isFaithful, isVerified };
 }
 
 /** `changes` has one place for each kind of caveat, but every test file needs its own edit. */

@@ -51,6 +51,8 @@ export interface Draft {
   readonly edits: readonly DraftEdit[];
   /** Any caveat makes the fix unsafe. */
   readonly caveats?: readonly Caveat[];
+  /** The premises that its edits lack. They make the fix unsafe, but no other draft of the lock would do without them. */
+  readonly unshown?: readonly Caveat[];
   /** Follow-up work, which leaves the fix safe. */
   readonly notes?: readonly Caveat[];
   /** True if the difference in behaviour is the very defect, as with a call that always threw. */
