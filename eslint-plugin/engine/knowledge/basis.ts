@@ -138,6 +138,10 @@ export const BASES = {
       'Cannot tell whether the options of this command contain NX and a TTL',
       '无法判断这条命令的选项中是否有 NX 和 TTL',
     ),
+    clientUnsure: gap(
+      "The project's Redis client may not read options in this form, so the SET may lack its NX or its TTL",
+      '项目使用的 Redis 客户端可能不支持这种写法的选项，因此 SET 可能没有 NX 或 TTL',
+    ),
     optionsUnsure: gap(
       'Some versions of this client ignore options in this form, so the SET may lack its NX or its TTL',
       '这个客户端的某些版本会忽略这种写法的选项，因此 SET 可能没有 NX 或 TTL',
@@ -247,6 +251,10 @@ export const BASES = {
     ),
   }),
   ...bearingOn(['releases', 'sparesSuccessor'], {
+    optionUnknown: gap(
+      'Cannot tell what this command does with these options, or whether the client and Redis accept them',
+      '无法判断这条命令带上这些选项后的行为，也无法判断客户端和 Redis 是否接受它们',
+    ),
     acceptedScript: assumption(
       'the script that could not be read is right, as the `lockproof: lock` comment says',
       '无法读取的脚本是正确的，如 `lockproof: lock` 注释所述',

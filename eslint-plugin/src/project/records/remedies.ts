@@ -56,6 +56,7 @@ const COMPARE_OWNER: Text = {
 /** Null where the remedy of the gap's obligation fits. */
 export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
   budgetExhausted: SHORTEN,
+  clientUnsure: CLIENT_OPTIONS,
   commandNotChecked: COMPARE_OWNER,
   commandNotReached: COMPARE_OWNER,
   helperNotRead: {
@@ -119,6 +120,7 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
   },
   optionsNotRead: CLIENT_OPTIONS,
   optionsUnsure: CLIENT_OPTIONS,
+  optionUnknown: CLIENT_OPTIONS,
   orderNotFollowed: RELEASE_LAST,
   overlapNotFollowed: OWN_TOKEN,
   refusalNotFollowed: {
