@@ -44,15 +44,20 @@ function namesExportedBy(statement: Node): string[] {
   }
 }
 
-/** An export by its name, `*` for all of them; null where there is none. */
-export function exportOf(module: Module, name: string): Value | null {
+/**
+ * An export by its name, `*` for all of them; null where there is none.
+ * @param searched the modules whose `export *` have been followed, since those may form cycles
+ */
+export function exportOf(module: Module, name: string, searched?: Set<Module>): Value | null {
   const { named, stars, isEsModule } = tableOf(module.program);
   if (name === '*' && isEsModule)
     return { ...plainObject(`${module.tag}*`), properties: new Namespace(module) };
   const statement = named.get(name);
   if (statement) return exportIn(module, statement, name);
-  for (const source of name === 'default' ? [] : module.files.findStars(module.path, stars, name)) {
-    const found = module.open(source)?.exported(name);
+  if (name === 'default' || searched?.has(module)) return null;
+  for (const source of module.files.findStars(module.path, stars, name)) {
+    searched = (searched ?? new Set<Module>()).add(module);
+    const found = module.open(source)?.exported(name, searched);
     if (found) return found;
   }
   return null;

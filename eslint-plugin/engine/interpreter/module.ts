@@ -89,9 +89,9 @@ export class Module {
   }
 
   /** The value of an export, or the namespace for `*`; null if there is no such export. */
-  exported(name: string): Value | null {
+  exported(name: string, searched?: Set<Module>): Value | null {
     if (this.unfinished > 0) this.files.circularImports++;
-    const found = exportOf(this, name);
+    const found = exportOf(this, name, searched);
     if (found || !this.declares('module')) return found;
     const common = this.commonExports();
     if (name === 'default' || name === '*') return common;
