@@ -12,6 +12,7 @@ import { withoutTexts, withTexts } from './fix-preview.js';
 import type { EditOptions } from './options.js';
 import type { Session } from './session.js';
 import { listReports } from './summarize.js';
+import { QueryBudgetError } from '../semantic/budget.js';
 
 export type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
 
@@ -19,10 +20,13 @@ const indexByOffset = once((reports: ReturnType<typeof listReports>) =>
   groupBy(reports, ({ report }) => report.range[0]),
 );
 
-const declineFix = ({ path }: FindingId, error?: Error): Declined =>
-  languageOfFile(path) === 'lua'
-    ? { kind: 'declined', reason: 'callersToken', message: REASONS.callersToken, blockedAt: null }
-    : declineUnplanned(error);
+function declineFix({ path }: FindingId, error?: Error): Declined {
+  if (languageOfFile(path) === 'lua')
+    return { kind: 'declined', reason: 'callersToken', message: REASONS.callersToken, blockedAt: null };
+  if (!(error instanceof QueryBudgetError)) return declineUnplanned(error);
+  const blockedAt = error.at && { path: error.at.path, line: error.at.line };
+  return { kind: 'declined', reason: 'tooLarge', message: REASONS.tooLarge, blockedAt };
+}
 
 /** Undefined if the finding is no longer reported. */
 export function withRequest<T>(

@@ -1,4 +1,5 @@
 /** Runs the rules on one file without ESLint, and gives the file its outcome. */
+import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { hasTrait, isTokenAdvice, obligationRefutedBy } from 'lockproof-engine';
 import { track, type Read } from 'lockproof-engine/reads';
@@ -57,6 +58,7 @@ import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/records/texts.js
 import { applyFormerRules } from './rule-layers.js';
 import { wordResult, type StoredFinding, type StoredResult, type Worded } from './wording.js';
 import { codeOf } from '../frontends/parse/components.js';
+import { QueryBudgetError } from '../semantic/budget.js';
 
 export interface SummaryRequest {
   readonly model: Model;
@@ -120,9 +122,24 @@ const listGapsAtCallers = ({ model, path }: SummaryRequest): CallerGaps =>
   attempt(() =>
     model.deriveMovable('caller gaps', path, () => {
       const file = model.open(path);
-      return file ? listLocks(file).map((lock) => listCallerGaps(file, lock)) : [];
+      return file ? listLocks(file).map((lock) => askCallers(file, lock)) : [];
     }),
   );
+
+function askCallers(file: OpenFile, lock: FileLock): readonly Gap[] {
+  try {
+    return listCallerGaps(file, lock);
+  } catch (error) {
+    if (error instanceof QueryBudgetError) return [describeSpentBudget(file, error)];
+    throw error;
+  }
+}
+
+/** The gap is where the query has started, which may be in another file. */
+function describeSpentBudget({ lines, path, settings }: OpenFile, { at }: QueryBudgetError): Gap {
+  const place = at ?? lines.locate(path, [0, 0]);
+  return createGap('searchTooLarge', place, settings.language, basename(place.path));
+}
 
 function addCallerGaps(request: SummaryRequest, result: Worded, gaps: CallerGaps): Worded {
   if (gaps instanceof Error) return wordResult(failInternally(request, gaps));
@@ -148,7 +165,7 @@ function analyzeFile(request: SummaryRequest, kind: string): StoredResult {
   return model.deriveMovable(kind, path, () => {
     const analysed = attempt(() => {
       const file = admitted === 'code' ? model.open(path) : null;
-      return file ? analyzeCode(request, file) : analyzeLua(request, model.readCode(path));
+      return file ? analyzeWithinBudget(request, file) : analyzeLua(request, model.readCode(path));
     });
     return analysed instanceof Error ? failInternally(request, analysed) : analysed;
   });
@@ -218,6 +235,21 @@ function analyzeLua(request: SummaryRequest, text: string): StoredResult {
     runLuaRule(rule, text, request.path),
   );
   return { ...CLEAN, findings: reported.flatMap(({ finding, isDisabled }) => (isDisabled ? [] : finding)) };
+}
+
+function analyzeWithinBudget(request: SummaryRequest, file: OpenFile): StoredResult {
+  try {
+    return analyzeCode(request, file);
+  } catch (error) {
+    if (!(error instanceof QueryBudgetError)) throw error;
+    const gap = describeSpentBudget(file, error);
+    const line = gap.path === file.path ? gap.line : null;
+    return {
+      ...CLEAN,
+      outcome: { status: 'partial', reason: gap.kind, message: gap.message, line },
+      gaps: [gap],
+    };
+  }
 }
 
 function analyzeCode(request: SummaryRequest, file: OpenFile): StoredResult {

@@ -17,7 +17,7 @@ import { RULE_DEFINITIONS } from '../rules/index.js';
 import { resolveRule } from '../rules/levels.js';
 import { once } from '../support/once.js';
 import { fill, inLanguage, type Text, type Texts } from '../support/text.js';
-import { attempt } from '../workspace/errors.js';
+import { attempt, recoverFrom } from '../workspace/errors.js';
 import { adviseByHand, withRepair } from './advice.js';
 import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.js';
 import { isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.js';
@@ -32,6 +32,7 @@ import { setRunningRules } from './running-rules.js';
 import { recallReports } from './stored-reports.js';
 import { SUPPRESSED_HELPER, SuppressedHelpers } from './suppressed-helpers.js';
 import { judgeFile } from './verdicts.js';
+import { QueryBudgetError } from '../semantic/budget.js';
 
 /** Ends each message: what to do if `--fix` leaves the finding, or nothing. */
 export const ADVICE = '{{byHand}}';
@@ -56,14 +57,15 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
   enabled.set(rule, given);
   const position = enabled.size;
   const check = (): void => {
-    if (linted.hasFailed) return;
+    if (linted.hasFailed || (overBudget.has(linted) && !rule.checkVerdicts)) return;
     if (model && position === 1) setRunningRules(model, runningRulesOf(linted));
     const error = attempt(() => {
       reportAll(context, checkFile({ rule, context, linted }, { ...given, ...options }));
-      if (position === enabled.size) reportAcrossFiles(linted);
+      if (position === enabled.size && !overBudget.has(linted)) reportAcrossFiles(linted);
     });
     dropTreesWhenIdle();
     if (!(error instanceof Error)) return;
+    if (error instanceof QueryBudgetError) return void overBudget.add(linted);
     linted.hasFailed = true;
     if (model) model.hasFailed = true;
     const message = fill(OUTCOMES.internal[settings.language], { detail: error.message });
@@ -72,6 +74,9 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
   linted.listeners = {};
   return model ? { ...listeners, 'Program:exit': check } : { Chunk: check };
 }
+
+/** The files in which a query has spent its budget. That is a gap, so only the rule for undecided locks reports it. */
+const overBudget = new WeakSet<LintedFile>();
 
 const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
 
@@ -161,7 +166,9 @@ function checkCode(run: RuleRun, model: Model, file: OpenFile, options: RuleOpti
     const isHidden = isSuppressed || allDirectivesOf(context.sourceCode).isDisabled(rule.name, report.range);
     const { advice, ...offer } = isHidden
       ? {}
-      : model.trackPlan(file, () => offerFix({ ...report, file }, context.sourceCode));
+      : recoverFrom(QueryBudgetError, { advice: adviseByHand() }, () =>
+          model.trackPlan(file, () => offerFix({ ...report, file }, context.sourceCode)),
+        );
     const byHand = advice && withRepair(advice, report);
     return { node: report.node, ...describe(run, report, byHand), ...offer };
   });

@@ -1,7 +1,9 @@
 /** Caches the answers of recursive queries on nodes until a file changes. */
 import { markRead, track, type Read } from 'lockproof-engine/reads';
+import { getOrInsert } from '../support/groups.js';
 import { once } from '../support/once.js';
 import type { Node } from '../support/types.js';
+import { countStep, withOwnBudget } from './budget.js';
 import { projectOf } from './sources.js';
 import { PROJECT, type Reach } from './reach.js';
 
@@ -15,6 +17,44 @@ interface Entry<Result> {
 /** The queries in progress. Answers that a cycle has left incomplete are forgotten when the outermost query ends. */
 const progressOf = once((): { depth: number; forget: (() => void)[] | null } => ({ depth: 0, forget: null }));
 
+interface Cache<Key, Result> {
+  get: (key: Key) => Entry<Result> | undefined;
+  set: (key: Key, entry: Entry<Result>) => unknown;
+  delete: (key: Key) => unknown;
+}
+
+function answer<Key, Result>(
+  generation: object,
+  cache: Cache<Key, Result>,
+  key: Key,
+  compute: () => Result,
+  whileCyclic: Result,
+): Result {
+  countStep();
+  const progress = progressOf(generation);
+  const known = cache.get(key);
+  if (known) {
+    if (known.isPending) progress.forget ??= [];
+    markRead(known.reads);
+    return known.result;
+  }
+  const entry = { result: whileCyclic, isPending: true, reads: new Set<Read>() };
+  cache.set(key, entry);
+  progress.depth++;
+  try {
+    entry.result = withOwnBudget(() => track(entry.reads, compute));
+    entry.isPending = false;
+    return entry.result;
+  } finally {
+    if (entry.isPending) cache.delete(key);
+    if (--progress.depth > 0) progress.forget?.push(() => cache.delete(key));
+    else {
+      for (const forget of progress.forget ?? []) forget();
+      progress.forget = null;
+    }
+  }
+}
+
 /**
  * Further arguments have to follow from the node, because they are no part of the key.
  * @param whileCyclic the answer to a query that its own computation repeats
@@ -25,29 +65,8 @@ export function memoize<Key extends Node, Result, Rest extends unknown[] = []>(
 ): (node: Key, ...rest: Rest) => Result {
   const cacheOf = once(() => new WeakMap<Key, Entry<Result>>());
   return (node, ...rest) => {
-    const { generation } = projectOf(node);
-    const [cache, progress] = [cacheOf(generation()), progressOf(generation())];
-    const known = cache.get(node);
-    if (known) {
-      if (known.isPending) progress.forget ??= [];
-      markRead(known.reads);
-      return known.result;
-    }
-    const entry = { result: whileCyclic, isPending: true, reads: new Set<Read>() };
-    cache.set(node, entry);
-    progress.depth++;
-    try {
-      entry.result = track(entry.reads, () => compute(node, ...rest));
-      entry.isPending = false;
-      return entry.result;
-    } finally {
-      if (entry.isPending) cache.delete(node);
-      if (--progress.depth > 0) progress.forget?.push(() => cache.delete(node));
-      else {
-        for (const forget of progress.forget ?? []) forget();
-        progress.forget = null;
-      }
-    }
+    const generation = projectOf(node).generation();
+    return answer(generation, cacheOf(generation), node, () => compute(node, ...rest), whileCyclic);
   };
 }
 
@@ -58,4 +77,16 @@ export function memoizeByReach<Key extends Node, Result>(
 ): (node: Key, reach?: Reach) => Result {
   const queryOf = once((reach: Reach) => memoize((node: Key) => compute(node, reach), whileCyclic));
   return (node, reach = PROJECT) => queryOf(reach)(node);
+}
+
+/** For a query that needs more than a node. The computation has to follow from the node, the reach and the text of the question. */
+export function memoizeByQuestion<Result>(
+  whileCyclic: Result,
+): (node: Node, reach: Reach, question: string, compute: () => Result) => Result {
+  const cachesOf = once(() => once(() => new WeakMap<Node, Map<string, Entry<Result>>>()));
+  return (node, reach, question, compute) => {
+    const generation = projectOf(node).generation();
+    const cache = getOrInsert(cachesOf(generation)(reach), node, () => new Map());
+    return answer(generation, cache, question, compute, whileCyclic);
+  };
 }

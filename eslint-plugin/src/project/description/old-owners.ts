@@ -16,6 +16,7 @@ import { outcomeAt } from '../../semantic/flow/reply-uses.js';
 import { fileOf } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import type { JavaScriptUse } from './uses/index.js';
+import { bounded } from '../../semantic/budget.js';
 
 /** An acquire may be wrapped this many times, as in `waitForLock` around `lock` around `store.set`. */
 const MAX_WRAPPERS = 3;
@@ -26,19 +27,20 @@ export function listCallsNamingOwner(
   mayBeKey: (pattern: string) => boolean,
 ): Node[] {
   const acquires = uses.filter(({ role }) => role === 'acquire').map(({ call }) => call);
-  const search = (use: JavaScriptUse, input: Input, below: readonly Invocation[]): Node[] =>
+  const search = bounded((key: Node, input: Input, below: readonly Invocation[]): Node[] =>
     callersOf(input.fn).calls.flatMap((call) => {
       const [stack, owner] = [[...below, call], argumentFor(input, call)];
       if (below.includes(call) || typeof owner === 'string' || isEmptyValue(owner)) return [];
-      const patterns = listPatterns(use.key, stack);
+      const patterns = listPatterns(key, stack);
       if (!patterns.some(mayBeKey) || followsOneOf(call, acquires, MAX_WRAPPERS)) return [];
       const forwarded = findForwardedInput(input, call);
       const isWrapper = forwarded && (patterns.includes('*') || callersOf(forwarded.fn).calls.length > 0);
-      return isWrapper ? search(use, forwarded, stack) : [call];
-    });
+      return isWrapper ? search(key, forwarded, stack) : [call];
+    }),
+  );
   return uses.flatMap((use) => {
     const input = findTokenBranch(use.call)?.input;
-    return input ? search(use, input, []) : [];
+    return input ? search(use.key, input, []) : [];
   });
 }
 

@@ -50,6 +50,8 @@ import { findNode, findRun, listNamed, nodesOf, usesOf, type Extent } from './us
 import { targetOf } from '../../semantic/resolution/definitions.js';
 import { FILE, IMPORTS } from '../../semantic/reach.js';
 import { listSignatures, subtypesOf } from '../../semantic/types/contracts.js';
+import { QueryBudgetError } from '../../semantic/budget.js';
+import { recoverFrom } from '../../workspace/errors.js';
 
 export interface LockReference extends HelperReference {
   /** Set if it leads to the finding only by taking the lock around it, as when the finding is a wrapper's call of its work. */
@@ -327,7 +329,7 @@ function describeReferences(model: Model, references: ReadonlyMap<Node, Function
     const isRelease = roleOf(model, helper) === 'release';
     return {
       ...lines.locate(path, node.range),
-      keyPattern: findGivenKey(node),
+      keyPattern: recoverFrom(QueryBudgetError, null, () => findGivenKey(node)),
       within: placeOf(node).names[0] ?? findDeclaredName(node),
       anchor: spanOf(isRelease ? getOrInsert(firstReleases, activationOf(node), () => node) : node),
     };

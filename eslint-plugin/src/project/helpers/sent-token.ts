@@ -13,6 +13,7 @@ import { resolve } from '../../semantic/resolution/values.js';
 import type { Node } from '../../support/types.js';
 import { listCallerFiles } from './token-callers.js';
 import type { OpenFile } from '../interfaces.js';
+import { closureOf } from '../../support/groups.js';
 
 type Value = Command['args'][number];
 type Message = Trace['events'][number];
@@ -73,9 +74,11 @@ function listHandOvers(trace: Trace, pattern: string): { token: Value; messages:
 
 /** The objects that a value is, lists, or holds as JSON. */
 function listRecords(value: Value): Extract<Value, { kind: 'object' }>[] {
-  if (value.kind === 'object') return [value];
-  if (value.kind === 'list') return value.items.flatMap(listRecords);
-  return value.kind === 'unknown' && value.origin === 'computed' ? value.from.flatMap(listRecords) : [];
+  const listParts = (whole: Value): readonly Value[] => {
+    if (whole.kind === 'list') return whole.items;
+    return whole.kind === 'unknown' && whole.origin === 'computed' ? whole.from : [];
+  };
+  return closureOf([value], listParts).filter((part) => part.kind === 'object');
 }
 
 /** A queue wraps the payload, as BullMQ does in `data`, so the payload has only the last of the names that its reader uses. */

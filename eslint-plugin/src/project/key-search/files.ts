@@ -67,7 +67,7 @@ const stemOf = (pattern: string): string => pattern.replace(/[\W_]+$/, '');
 function findNamesOfKey(model: Model, path: string, pattern: string): string[] {
   const stems = [pattern, literalPartsOf(pattern)[0] ?? ''].map(stemOf);
   return [...readDefinitions(model, path)]
-    .filter(([, patterns]) => patterns.some((each) => stems.includes(stemOf(each))))
+    .filter(([, patterns]) => patterns.some((each) => each === null || stems.includes(stemOf(each))))
     .map(([name]) => name);
 }
 
@@ -90,14 +90,17 @@ const searchKeyImports = defineQuery('key imports', (model, path: string, word: 
   return imports.filter((each) => index.mayMention(each, word) && index.read(each, endsKey(word)));
 });
 
-const readDefinitions = defineQuery('definitions', (model, path: string): ReadonlyMap<string, string[]> => {
-  // Any new constant may be one.
-  markRead(path);
-  const parsed = model.parse(path);
-  return attemptOr(new Map(), () =>
-    parsed instanceof Error ? parsed : listKeyDefinitions(parsed.sourceCode),
-  );
-});
+const readDefinitions = defineQuery(
+  'definitions',
+  (model, path: string): ReadonlyMap<string, (string | null)[]> => {
+    // Any new constant may be one.
+    markRead(path);
+    const parsed = model.parse(path);
+    return attemptOr(new Map(), () =>
+      parsed instanceof Error ? parsed : listKeyDefinitions(parsed.sourceCode),
+    );
+  },
+);
 
 /** The files that a file imports, also through modules that re-export them. */
 function listImports(model: Model, path: string): string[] {

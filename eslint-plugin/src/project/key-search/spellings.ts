@@ -14,6 +14,7 @@ import {
   type Part,
 } from '../../semantic/strings/evaluate.js';
 import { bindingOf, isReassigned, writesOf } from '../../semantic/syntax/variables.js';
+import { bounded } from '../../semantic/budget.js';
 
 const MAX_CALLER_DEPTH = 2;
 const MAX_CHOICE_DEPTH = 3;
@@ -22,19 +23,26 @@ const MAX_CHOICE_DEPTH = 3;
  * The key as written, with each of its alternatives, and as each caller of a lock helper completes it.
  * @param isExhaustive also asks the callers of a key that has enough words to be found by them
  */
-export function listSpellings(key: Node, stack: CallStack = [], isExhaustive = false, depth = 0): Part[][] {
-  const parts = evaluateString(key, stack);
-  const isSpecific = (keyPatternOf(parts).match(/\p{L}+/gu)?.length ?? 0) > 1;
-  if (isSpecific && !isExhaustive) return [parts];
-  const fn = depth < MAX_CALLER_DEPTH && parts.map(({ node }) => asParameter(node)?.fn).find(Boolean);
-  return [
-    parts,
-    ...expandChoices(parts, stack),
-    ...(fn
-      ? callersOf(fn).calls.flatMap((call) => listSpellings(key, [...stack, call], isExhaustive, depth + 1))
-      : []),
-  ];
-}
+export const listSpellings = (key: Node, stack: CallStack = [], isExhaustive = false): Part[][] =>
+  spellThroughCallers(key, stack, isExhaustive, 0);
+
+const spellThroughCallers = bounded(
+  (key: Node, stack: CallStack, isExhaustive: boolean, depth: number): Part[][] => {
+    const parts = evaluateString(key, stack);
+    const isSpecific = (keyPatternOf(parts).match(/\p{L}+/gu)?.length ?? 0) > 1;
+    if (isSpecific && !isExhaustive) return [parts];
+    const fn = depth < MAX_CALLER_DEPTH && parts.map(({ node }) => asParameter(node)?.fn).find(Boolean);
+    return [
+      parts,
+      ...expandChoices(parts, stack),
+      ...(fn
+        ? callersOf(fn).calls.flatMap((call) =>
+            spellThroughCallers(key, [...stack, call], isExhaustive, depth + 1),
+          )
+        : []),
+    ];
+  },
+);
 
 /** The places that hand a function on, as `setInterval(run, 500, KEY)` does, if its key is known only by what it is given. */
 export function listUnseenCallers(key: Node, stack: CallStack): Node[] {

@@ -67,6 +67,10 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
     en: 'Put the text of the script into a constant or a `.lua` file of the project, or check that it compares the token and write `{{lock}}` above the acquire',
     zh: '请把脚本内容放在项目内的常量或 `.lua` 文件中，或者确认它会比较令牌，再在加锁语句上方写 `{{lock}}`',
   },
+  searchTooLarge: {
+    en: 'Simplify the code at that place, so that fewer names and calls lead to its value',
+    zh: '请简化那里的代码，减少得到该值所经过的变量和调用',
+  },
   unresolvedImport: {
     en: 'Make that import resolve, by its path or by `paths` in tsconfig.json',
     zh: '请让该导入可以解析：改正它的路径，或在 tsconfig.json 中配置 `paths`',

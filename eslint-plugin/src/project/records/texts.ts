@@ -70,6 +70,10 @@ const GAPS = {
     en: 'Cannot tell whether this Lua script compares the token, because its text could not be read',
     zh: '无法读取这段 Lua 脚本的内容，因此无法判断它是否会比较令牌',
   },
+  searchTooLarge: {
+    en: 'Cannot tell whether the locks of this file are right, because reading `{{detail}}` reached the step limit',
+    zh: '读取 `{{detail}}` 时达到了步数上限，无法判断该文件中的锁是否正确',
+  },
   unconfirmed: {
     en: '`{{detail}}` may apply here; only `strict` reports it',
     zh: '这里可能违反了 `{{detail}}`；只有 `strict` 会报告它',

@@ -26,6 +26,7 @@ import type { Gap } from '../records/index.js';
 import { modelOf } from '../cache/source-file.js';
 import { listCallerFiles, locksThrough } from '../helpers/token-callers.js';
 import { findUseOfHandle } from './handle-uses.js';
+import { memoize } from '../../semantic/memoize.js';
 
 /** Finds the code, or the path of the file, that speaks against an assumption. */
 type Search = (file: OpenFile, lock: FileLock) => Node | string | undefined;
@@ -121,15 +122,16 @@ const acquiresInRun = (fn: Node, file: OpenFile): boolean =>
         effect.kind === 'acquire' && command.callStack.some((call) => contains(fn, call)),
     );
 
+/** True for code that only an exit hook leads to. */
+const isOnlyAtExit = memoize((node: Node): boolean => {
+  if (ancestorsOf(node).some(registersExitHook)) return true;
+  const fn = ancestorsOf(node).findLast(isFunction);
+  const references = (fn && listResolvedReferences(fn)) ?? [];
+  return references.length > 0 && references.every((each) => isOnlyAtExit(each));
+}, false);
+
 /** A request that has done its work cannot leave the release to code that runs only when the process ends. */
 function findReleaseAtExit(file: OpenFile, { isKept, releases, elsewhere }: FileLock): Node | undefined {
-  const isOnlyAtExit = (node: Node, seen: readonly Node[] = []): boolean => {
-    if (ancestorsOf(node).some(registersExitHook)) return true;
-    const fn = ancestorsOf(node).findLast(isFunction);
-    if (!fn || seen.includes(fn)) return false;
-    const references = listResolvedReferences(fn) ?? [];
-    return references.length > 0 && references.every((each) => isOnlyAtExit(each, [...seen, fn]));
-  };
   const mayBe = isKept && elsewhere === null && file.facts().calls.some(registersExitHook);
   return mayBe && releases.every(({ call }) => isOnlyAtExit(call)) ? releases[0]?.call : undefined;
 }

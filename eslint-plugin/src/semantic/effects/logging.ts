@@ -49,7 +49,10 @@ const passesResultOn: (call: CallExpression) => boolean = memoize<CallExpression
 function createsError(call: Invocation): boolean {
   const isThrown = parentOf(wrapped(call))?.type === 'ThrowStatement';
   if (!isThrown && call.type !== 'NewExpression') return false;
+  const seen = new Set<Node>();
   const isError = (callee: Node): boolean => {
+    if (seen.has(callee)) return false;
+    seen.add(callee);
     if (BUILT_IN_ERROR.test(qualifiedNameOf(callee) ?? '')) return true;
     const [made, another] = valuesOf(callee, IMPORTS);
     if (!made || another) return false;

@@ -1,6 +1,7 @@
 /** Forward data flow over the syntax of one function: visits its expressions in execution order, and joins the states of its paths. */
 import { childrenOf, findJumpTarget, isFunction } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../../support/types.js';
+import { bounded } from '../budget.js';
 
 interface FlowAnalysis<State> {
   /** The state after a node, given that after its operands. It sees the nodes of a loop twice, and none of a nested function. */
@@ -29,6 +30,11 @@ export function mayFollow(body: Node, first: Node, second: Node): boolean {
   return follows;
 }
 
+/** The statements with a part that is visited twice. Each level of nesting doubles the work. */
+const REPEATS = /^(?:DoWhile|For|ForIn|ForOf|Try|While)Statement$/;
+
+const visitRepeated = bounded(<State>(_statement: Node, visit: () => State) => visit());
+
 /** A state of null stands for code that no path reaches. */
 class Flow<State> {
   private readonly analysis: FlowAnalysis<State>;
@@ -45,7 +51,10 @@ class Flow<State> {
   visit(node: Node | null, state: State | null): State | null {
     if (!node || state === null || isFunction(node)) return state;
     this.analysis.enter(node, state);
-    const after = this.join(this.step(node, state), this.breaks.get(node));
+    const stepped = REPEATS.test(node.type)
+      ? visitRepeated(node, () => this.step(node, state))
+      : this.step(node, state);
+    const after = this.join(stepped, this.breaks.get(node));
     this.thrown = this.join(this.thrown, after);
     return after;
   }

@@ -7,6 +7,7 @@ import { calledOn, calleeName, functionOf } from '../syntax/ast.js';
 import { isInvocation, listOfItem, parametersOf, type Invocation } from '../syntax/functions.js';
 import { bindingOf, gainsElements, variableNamesIn } from '../syntax/variables.js';
 import { copiesList, findStringArgument, type StringArgument } from './string-argument.js';
+import { memoize } from '../memoize.js';
 
 /** The parameter that a key, or a list of keys, is made of. */
 export const findKeySource = (key: Node): StringArgument | null =>
@@ -20,7 +21,7 @@ export function findListParameter(key: Node): StringArgument | null {
 }
 
 /** The first parameter that an expression reads, through constants and the items of loops. */
-function findFirstParameter(expression: Node): StringArgument | null {
+const findFirstParameter = memoize((expression: Node): StringArgument | null => {
   for (const name of variableNamesIn(expression)) {
     const source = listOfItem(name) ?? resolve(name);
     const isEarlier = source !== name && fileOf(source) === fileOf(name) && source.range[1] <= name.range[0];
@@ -29,7 +30,7 @@ function findFirstParameter(expression: Node): StringArgument | null {
     if (found) return found;
   }
   return null;
-}
+}, null);
 
 /** The lists whose items a key is made of. A callback within the key, as in `keys.filter((key) => key)`, sends no command for its items. */
 function listLoops(key: Node): Node[] {

@@ -25,6 +25,7 @@ import { conditionsOf, isEquality, type Condition } from './reply-uses.js';
 import { fileOf } from '../sources.js';
 import { logCallAround } from './trace.js';
 import { bindingOf, readsOf, writesOf } from '../syntax/variables.js';
+import { bounded } from '../budget.js';
 
 type Form = 'list' | 'string';
 
@@ -57,7 +58,7 @@ export function findStringArgument(expression: Node): (StringArgument & { readon
 }
 
 /** Null for an expression that may yield anything else. */
-export function formOf(expression: Node, argument: StringArgument): Form | null {
+export const formOf = bounded((expression: Node, argument: StringArgument): Form | null => {
   const node = unwrap(expression);
   const convert = (operand: Node | undefined): Form | null =>
     operand && formOf(operand, argument) === 'string' ? 'string' : null;
@@ -92,7 +93,7 @@ export function formOf(expression: Node, argument: StringArgument): Form | null 
     default:
       return null;
   }
-}
+});
 
 /** `new Set(keys)` and `Array.from(keys)` */
 export const copiesList = ({ callee, arguments: args }: Invocation): boolean =>

@@ -1,6 +1,7 @@
 /** Flow-insensitive points-to analysis across files: what may an expression evaluate to? Declared types stand in for injected values. */
 import { distinct, groupBy } from '../../support/groups.js';
 import {
+  calledOn,
   calleeName,
   functionOf,
   isClass,
@@ -71,11 +72,16 @@ export const definitionsOf = memoizeByReach(
   [],
 );
 
+/** Tells apart the definitions of one node. */
+const idOf = (one: Definition): string =>
+  one.kind === 'package' ? `package ${one.name} ${String(one.member)}` : one.kind;
+
+export const isSameDefinition = (one: Definition, other: Definition | undefined): boolean =>
+  one.node === other?.node && idOf(one) === idOf(other);
+
 /** Each caller adds its own copies, so a value that many functions pass on would multiply at every step. */
-function withoutRepeats(definitions: readonly Definition[]): readonly Definition[] {
+export function withoutRepeats(definitions: readonly Definition[]): readonly Definition[] {
   if (definitions.length < 2) return definitions;
-  const idOf = (one: Definition): string =>
-    one.kind === 'package' ? `package ${one.name} ${String(one.member)}` : one.kind;
   return [...groupBy(definitions, ({ node }) => node).values()].flatMap((alike) => distinct(alike, idOf));
 }
 
@@ -209,10 +215,22 @@ function evaluateCall(call: CallExpression, reach: Reach): readonly Definition[]
   const declared = lazy(() => evaluateOpaqueResult(call, reach));
   const unknown: Definition = { kind: 'unknown', node: call };
   return valuesOf(call.callee, reach).flatMap((callee): readonly Definition[] => {
-    if (callee.kind === 'value' && isFunction(callee.node)) return evaluateResult(callee.node, reach);
+    if (callee.kind === 'value' && isFunction(callee.node))
+      return evaluateReturnedClass(call, callee.node, reach) ?? evaluateResult(callee.node, reach);
     if (declared().length > 0) return declared();
     return [callee.kind === 'package' ? { ...callee, member: null, node: call } : unknown];
   });
+}
+
+/** A static method that returns `this`, as in `extends Model.for('books')`, yields the class that it is called on, and no other subclass. */
+function evaluateReturnedClass(call: CallExpression, fn: FunctionNode, reach: Reach): Definition[] | null {
+  const isStatic = fn.parent.type === 'MethodDefinition' && fn.parent.static;
+  const receiver = isStatic && reach.types !== 'exact' ? calledOn(call) : null;
+  if (!receiver || receiver.type === 'Super') return null;
+  const results = resultsOf(fn);
+  if (results.length === 0 || results.some((result) => unwrap(result).type !== 'ThisExpression')) return null;
+  const classes = valuesOf(receiver, reach);
+  return classes.every(({ kind, node }) => kind === 'value' && isClass(node)) ? classes : null;
 }
 
 /** The result of a callee whose code is not known, as far as its declaration or its arguments tell. */

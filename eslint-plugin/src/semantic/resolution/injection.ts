@@ -10,7 +10,14 @@ import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Node, TSESTree } from '../../support/types.js';
 import { calleeName, isClass, propertyValue, stringValue, unwrap } from '../syntax/ast.js';
-import { evaluateResult, instantiate, targetOf, valuesOf, type Definition } from './definitions.js';
+import {
+  evaluateResult,
+  instantiate,
+  targetOf,
+  valuesOf,
+  withoutRepeats,
+  type Definition,
+} from './definitions.js';
 import { chainedCall } from '../syntax/functions.js';
 import { memoizeByReach } from '../memoize.js';
 import { IMPORTS, type Reach } from '../reach.js';
@@ -42,12 +49,13 @@ export function injectedTokenOf(declared: Node): Node | null {
 /** The values that the project registers for a token, which is a class or an expression. */
 export const providedFor = memoizeByReach((token: Node, reach): readonly Definition[] => {
   const identities = identitiesOf(token);
-  return listSpellings(token)
+  const provided = listSpellings(token)
     .flatMap((word) => searchPrograms(token, word, matching(mayProvide(word))))
     .flatMap((program) => registrationsIn(program))
     .flatMap(readProviders)
     .filter((provider) => identitiesOf(provider.token).some((one) => identities.includes(one)))
     .flatMap((provider) => evaluateProvider(provider, reach));
+  return withoutRepeats(provided);
 }, []);
 
 /** Equal strings are one token. Any other token is the class or the expression that makes it. */

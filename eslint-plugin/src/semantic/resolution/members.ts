@@ -9,15 +9,17 @@ import {
   definitionsOf,
   evaluateResult,
   instantiate,
+  isSameDefinition,
   select,
   UNKNOWN,
   type Definition,
 } from './definitions.js';
 import { patternOf } from '../syntax/functions.js';
 import { fileOf, nodesIn, openProgram, projectOf, sourceOf } from '../sources.js';
-import { groupBy } from '../../support/groups.js';
+import { closureOf, getOrInsert, groupBy } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import { FILE, type Reach } from '../reach.js';
+import { memoizeByQuestion, memoizeByReach } from '../memoize.js';
 
 const PACKAGE_NAME = /^(?:@[\w-]+\/)?\w/;
 
@@ -67,18 +69,17 @@ const assignedExports = (program: Program, suffix: string, reach: Reach): Defini
     ? []
     : [`module.exports${suffix}`, `exports${suffix}`].flatMap((target) => assignedTo(target, program, reach));
 
-/** Objects whose lookup is in progress: `export *` and spreads may form cycles. */
-const visiting: { node: Node | null; name: string }[] = [];
+/** Base classes, `export *` and spreads may lead to one object on many paths, and in cycles. */
+const recallMember = memoizeByQuestion<readonly Definition[]>([]);
 
 export function memberOf(object: Definition, name: string, reach: Reach): readonly Definition[] {
-  if (visiting.some((one) => one.node === object.node && one.name === name)) return [];
-  visiting.push({ node: object.node, name });
-  try {
+  const find = (): readonly Definition[] => {
     const found = lookUp(object, name, reach);
     return found.length > 0 ? found : (findAttachedExport(object, name, reach) ?? UNKNOWN);
-  } finally {
-    visiting.pop();
-  }
+  };
+  return object.kind === 'package' || object.kind === 'unknown'
+    ? find()
+    : recallMember(object.node, reach, `${object.kind} ${name}`, find);
 }
 
 /** The `stop` of `module.exports = start; module.exports.stop = stop`, which becomes a member of `start`. */
@@ -177,18 +178,63 @@ const evaluateMember = (
 ): readonly Definition[] =>
   kind === 'get' && isFunction(value) ? evaluateResult(value, reach) : definitionsOf(value, reach);
 
-function classMember(owner: ClassNode, name: string, isStatic: boolean, reach: Reach): readonly Definition[] {
-  const declared = owner.body.body.findLast(
+const findDeclared = (owner: ClassNode, name: string, isStatic: boolean): Node | undefined =>
+  owner.body.body.findLast(
     (member) => propertyName(member) === name && 'static' in member && member.static === isStatic,
   );
+
+function classMember(owner: ClassNode, name: string, isStatic: boolean, reach: Reach): readonly Definition[] {
+  const declared = findDeclared(owner, name, isStatic);
   if (declared?.type === 'MethodDefinition') return evaluateMember(declared, reach);
   if (listSignatures(owner, name).length > 0) return implementedMethod(owner, name, reach);
   const values = storedIn(owner, name).flatMap((one) => definitionsOf(one, reach));
   if (declared?.type === 'PropertyDefinition') return refine(values, declared.typeAnnotation, reach);
-  if (values.length > 0 || !owner.superClass) return values;
-  const bases = definitionsOf(owner.superClass, reach);
-  return select(isStatic ? bases : instantiate(bases, reach), name, reach);
+  return values.length > 0 || !owner.superClass
+    ? values
+    : inheritedMember(owner.superClass, name, isStatic, reach);
 }
+
+/** Looks for a member in the nearest base classes that mention it. */
+function inheritedMember(
+  superClass: Node,
+  name: string,
+  isStatic: boolean,
+  reach: Reach,
+): readonly Definition[] {
+  const findNext = ({ node }: Definition): Node | null =>
+    node &&
+    isClass(node) &&
+    !findDeclared(node, name, isStatic) &&
+    listSignatures(node, name).length + storedIn(node, name).length === 0
+      ? node.superClass
+      : null;
+  const lists = closureOf([listBases(superClass, reach)], (bases) =>
+    bases.flatMap((base) => findNext(base) ?? []).map((next) => listBases(next, reach)),
+  );
+  const holders = lists.flat().filter((base) => !findNext(base));
+  return select(isStatic ? holders : instantiate(holders, reach), name, reach);
+}
+
+/**
+ * Equal lists are one object, so that a search reads them once. In `class Book extends loadModel()`, a result of the type
+ * `typeof Model` may be any subclass. So each of those classes has all of them as its possible bases.
+ */
+const listBases = memoizeByReach((superClass: Node, reach): readonly Definition[] => {
+  const bases = definitionsOf(superClass, reach);
+  const known = getOrInsert(
+    baseListsOf(projectOf(superClass).generation()),
+    bases[0]?.node ?? null,
+    () => [],
+  );
+  const equal = known.find(
+    (list) => list.length === bases.length && list.every((one, index) => isSameDefinition(one, bases[index])),
+  );
+  if (!equal) known.push(bases);
+  return equal ?? bases;
+}, []);
+
+/** By the first class of each list. */
+const baseListsOf = once(() => new Map<Node | null, (readonly Definition[])[]>());
 
 /** A default import stands for its module. */
 function memberPath(object: string | null, name: string): string | null {

@@ -30,7 +30,7 @@ import { defineSearch } from '../searches.js';
 import type { TextFilter } from '../../workspace/source-index.js';
 import { isScript } from '../../workspace/languages.js';
 import { dottedNameOf } from './members.js';
-import { memoizeByReach } from '../memoize.js';
+import { memoize, memoizeByReach } from '../memoize.js';
 import { bindingOf, readsOf } from '../syntax/variables.js';
 import { IMPORTS, PROJECT, type Reach } from '../reach.js';
 import { matching } from '../../workspace/text-facts.js';
@@ -219,15 +219,15 @@ const isFileLocal = (member: Node & { key: Node }): boolean =>
   member.key.type === 'PrivateIdentifier' ||
   ('accessibility' in member && member.accessibility === 'private') ||
   !hasExports(sourceOf(member).ast) ||
-  isConfined(member.type === 'Property' ? member.parent : classOf(member));
+  isConfined(member.type === 'Property' ? member.parent : (classOf(member) ?? member));
 
 const handsOutThis = defineScan('hands out this', (owner: ClassNode) =>
   nodesIn(owner).some((one) => one.type === 'ThisExpression' && one.parent.type !== 'MemberExpression'),
 );
 
 /** True for a class or object that is only instantiated, named and accessed by member, so that no other file can get it. */
-function isConfined(node: Node | null): boolean {
-  const parent = node && parentOf(node);
+const isConfined = memoize((node: Node): boolean => {
+  const parent = parentOf(node);
   if (!parent) return false;
   if (parent.type === 'MemberExpression' || parent.type === 'TSTypeReference') return true;
   if (parent.type === 'NewExpression') return parent.callee === node && isConfined(parent);
@@ -239,8 +239,11 @@ function isConfined(node: Node | null): boolean {
         ? parent.parent
         : null;
   if (!declaration || declaration.parent.type.startsWith('Export')) return false;
-  return sourceOf(node).getDeclaredVariables(declaration).flatMap(readsOf).every(isConfined);
-}
+  return sourceOf(node)
+    .getDeclaredVariables(declaration)
+    .flatMap(readsOf)
+    .every((read) => isConfined(read));
+}, false);
 
 export const referencesTo = (value: Node, reach = PROJECT, extent: Extent = 'quick'): Node[] =>
   [...new ReferenceSearch(value, reach, extent).references].filter((node) => node !== wrapped(value));

@@ -31,6 +31,7 @@ import { fileOf, nodesIn, textOf } from '../sources.js';
 import { bindingOf, gainsElements, isReassigned, readsOf } from '../syntax/variables.js';
 import { PROJECT, type Reach } from '../reach.js';
 import { mayHaveType } from '../types/infer.js';
+import { bounded } from '../budget.js';
 
 /** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
 export type Part = ({ readonly text: string } | { readonly hole: string }) & {
@@ -44,9 +45,12 @@ export type CallStack = readonly Invocation[];
 
 const MAX_DEPTH = 14;
 
-export function evaluateString(expression: Node, stack: CallStack = [], reach = PROJECT, depth = 0): Part[] {
+export const evaluateString = (expression: Node, stack: CallStack = [], reach = PROJECT): Part[] =>
+  evaluateParts(expression, stack, reach, 0);
+
+const evaluateParts = bounded((expression: Node, stack: CallStack, reach: Reach, depth: number): Part[] => {
   const node = unwrap(expression);
-  const next = (inner: Node, calls = stack): Part[] => evaluateString(inner, calls, reach, depth + 1);
+  const next = (inner: Node, calls = stack): Part[] => evaluateParts(inner, calls, reach, depth + 1);
   if (depth > MAX_DEPTH) return [holeFor(node)];
   if (node.type === 'Literal') return [{ text: String(node.value), node }];
   if (node.type === 'BinaryExpression' && node.operator === '+')
@@ -70,7 +74,7 @@ export function evaluateString(expression: Node, stack: CallStack = [], reach = 
       () => `${identityOf(next(node.object))}.${propertyName(node) ?? identityOf(next(node.property))}`,
     ),
   ];
-}
+});
 
 function evaluateBuiltIn(
   call: CallExpression,
@@ -134,7 +138,7 @@ function joinElements(
 }
 
 /** The elements of an array literal or of a rest parameter, also after `filter` and `map`. Null for any other list. */
-function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | null {
+const listElements = bounded((list: Node, stack: CallStack, reach: Reach): Element[] | null => {
   if (list.type === 'CallExpression') return transformElements(list, stack, reach);
   if (list.type === 'ArrayExpression') return expandSpreads(list.elements, stack, reach);
   const variable = bindingOf(list);
@@ -153,7 +157,7 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | n
   const level = fn ? stack.findIndex((call) => enters(call, fn, reach)) : -1;
   const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
   return collected ? expandSpreads(collected, stack.slice(level + 1), reach) : null;
-}
+});
 
 const expandSpreads = (nodes: readonly (Node | null)[], stack: CallStack, reach: Reach): Element[] =>
   nodes.flatMap((node) => {
@@ -204,9 +208,12 @@ function isEmptyElement({ node, stack }: Source, reach: Reach): boolean | null {
 const lazyHole = (node: Node, identify: () => string): Part => ({
   node,
   get hole() {
-    return identify();
+    return identifyHole(node, identify);
   },
 });
+
+/** The holes within a hole are read after their evaluation has returned, so they need a budget of their own. */
+const identifyHole = bounded((_hole: Node, identify: () => string) => identify());
 
 function holeFor(node: Node): Part {
   const declared =
@@ -224,7 +231,7 @@ interface Source {
 }
 
 /** The one expression that a name, member or call gets its value from. */
-function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): Source | null {
+const stepBack = bounded((node: Node, stack: CallStack, depth: number, reach: Reach): Source | null => {
   if (node.type === 'CallExpression') {
     const fn = builderOf(node, reach);
     return onlyValue(fn ? resultsOf(fn) : [], [node, ...stack]);
@@ -257,7 +264,7 @@ function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): So
   if (parameter?.type === 'AssignmentPattern' && isFunction(parameter.parent))
     return stack.length > 0 ? { node: parameter.right, stack } : null;
   return constantOf(node, stack, reach);
-}
+});
 
 /** Whether the calls of the stack leave a parameter empty. Null if that is not known, and for any other expression. */
 function isLeftEmpty(parameter: Node, stack: CallStack, depth: number, reach: Reach): boolean | null {
@@ -267,7 +274,7 @@ function isLeftEmpty(parameter: Node, stack: CallStack, depth: number, reach: Re
   const argument = stepBack(unwrap(parameter), stack, depth, reach);
   const isEmpty = !argument || isEmptyElement(argument, reach);
   if (isEmpty !== false) return isEmpty;
-  const parts = evaluateString(parameter, stack, reach, depth + 1);
+  const parts = evaluateParts(parameter, stack, reach, depth + 1);
   return parts.some((part) => 'text' in part && part.text !== '') ? false : null;
 }
 

@@ -6,16 +6,23 @@ import { walk } from '../../support/walk.js';
 import { resultsOf } from '../syntax/functions.js';
 import { FILE } from '../reach.js';
 import { evaluateString, keyPatternOf } from './evaluate.js';
+import { QueryBudgetError } from '../budget.js';
+import { recoverFrom } from '../../workspace/errors.js';
 
-/** The constants, properties and functions outside function bodies that yield a string, with their patterns. */
-export function listKeyDefinitions({ ast, visitorKeys }: SourceCode): Map<string, string[]> {
-  const definitions = new Map<string, string[]>();
+/**
+ * The constants, properties and functions outside function bodies that yield a string, with their patterns. Null stands for a string
+ * that takes too many steps to read, and so may be any key.
+ */
+export function listKeyDefinitions({ ast, visitorKeys }: SourceCode): Map<string, (string | null)[]> {
+  const definitions = new Map<string, (string | null)[]>();
   walk(ast, visitorKeys, (node) => {
     const [name, value] = readDefinition(node);
     if (name && value)
       for (const result of isFunction(value) ? resultsOf(value) : [value]) {
-        const pattern = keyPatternOf(evaluateString(result, [], FILE));
-        if (/\p{L}/u.test(pattern)) addTo(definitions, name, pattern);
+        const pattern = recoverFrom(QueryBudgetError, null, () =>
+          keyPatternOf(evaluateString(result, [], FILE)),
+        );
+        if (pattern === null || /\p{L}/u.test(pattern)) addTo(definitions, name, pattern);
       }
     return !isFunction(node);
   });

@@ -27,6 +27,7 @@ import { resolve } from '../resolution/values.js';
 import { callersOf } from '../resolution/references.js';
 import { commandAt, fileOf, findFile, nodesIn, trySearch } from '../sources.js';
 import { evaluateString, keyPatternOf, type CallStack, type Part } from './evaluate.js';
+import { bounded } from '../budget.js';
 
 type KeyParameter = Omit<Input, 'option'>;
 
@@ -72,38 +73,36 @@ const isOuterLayer = (caller: FunctionNode | undefined, fn: FunctionNode): boole
  * name, which are outer layers of one store.
  * @param searched the functions whose callers have led here. A builder that cannot be read leaves their parameter in the key.
  */
-function listPassedKeys(
-  key: Node,
-  stack: CallStack = [],
-  searched: readonly FunctionNode[] = [],
-): PassedKey[] {
-  const parts = evaluateString(key, stack);
-  const [supplied, place] = [findSupplied(parts), stack.at(-1) ?? key];
-  const fn = supplied && searched.includes(supplied) ? (findForwarder(place) ?? supplied) : supplied;
-  if (!fn)
-    return [
-      { pattern: countLiterals(parts) > 0 && searched.length === 0 ? keyPatternOf(parts) : null, place },
-    ];
-  if (searched.length === MAX_LEVELS || searched.includes(fn) || !findFile(fn))
-    return [{ pattern: null, place }];
-  const { calls, escape, isExported } = callersOf(fn);
-  const hasUnseenCaller = !!escape || calls.length === 0 || (isExported && isPublished(fileOf(fn).path));
-  const listPassedBy = (call: Invocation): PassedKey[] => {
-    const completed = evaluateString(key, [...stack, call]);
-    const searchOn = (): PassedKey[] => listPassedKeys(key, [...stack, call], [...searched, fn]);
-    if (countLiterals(completed) <= countLiterals(parts)) return searchOn();
-    const own = { pattern: keyPatternOf(completed), place: call };
-    return isOuterLayer(findSupplied(completed), fn)
-      ? searchOn().map((one) => (one.pattern === null ? own : one))
-      : [own];
-  };
-  const passed = calls.flatMap((call) => {
-    const whole = listPassedBy(call);
-    // The unknown key stays beside the keys of a list, because the function may add to that list.
-    return whole.some(isKnown) ? whole : [...whole, ...splitByKey(call, fn).flatMap(listPassedBy)];
-  });
-  return hasUnseenCaller ? [...passed, { pattern: null, place: fn }] : passed;
-}
+const listPassedKeys = bounded(
+  (key: Node, stack: CallStack = [], searched: readonly FunctionNode[] = []): PassedKey[] => {
+    const parts = evaluateString(key, stack);
+    const [supplied, place] = [findSupplied(parts), stack.at(-1) ?? key];
+    const fn = supplied && searched.includes(supplied) ? (findForwarder(place) ?? supplied) : supplied;
+    if (!fn)
+      return [
+        { pattern: countLiterals(parts) > 0 && searched.length === 0 ? keyPatternOf(parts) : null, place },
+      ];
+    if (searched.length === MAX_LEVELS || searched.includes(fn) || !findFile(fn))
+      return [{ pattern: null, place }];
+    const { calls, escape, isExported } = callersOf(fn);
+    const hasUnseenCaller = !!escape || calls.length === 0 || (isExported && isPublished(fileOf(fn).path));
+    const listPassedBy = (call: Invocation): PassedKey[] => {
+      const completed = evaluateString(key, [...stack, call]);
+      const searchOn = (): PassedKey[] => listPassedKeys(key, [...stack, call], [...searched, fn]);
+      if (countLiterals(completed) <= countLiterals(parts)) return searchOn();
+      const own = { pattern: keyPatternOf(completed), place: call };
+      return isOuterLayer(findSupplied(completed), fn)
+        ? searchOn().map((one) => (one.pattern === null ? own : one))
+        : [own];
+    };
+    const passed = calls.flatMap((call) => {
+      const whole = listPassedBy(call);
+      // The unknown key stays beside the keys of a list, because the function may add to that list.
+      return whole.some(isKnown) ? whole : [...whole, ...splitByKey(call, fn).flatMap(listPassedBy)];
+    });
+    return hasUnseenCaller ? [...passed, { pattern: null, place: fn }] : passed;
+  },
+);
 
 const areDifferent = (one: PassedKey['pattern'], other: PassedKey['pattern']): boolean =>
   one !== null && other !== null && compareKeys({ pattern: one }, { pattern: other }).value === 'different';

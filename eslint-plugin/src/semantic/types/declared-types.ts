@@ -11,6 +11,7 @@ import {
   isMadeByNew,
   select,
   UNKNOWN,
+  withoutRepeats,
   type Definition,
 } from '../resolution/definitions.js';
 import { injectedTokenOf, providedFor } from '../resolution/injection.js';
@@ -69,7 +70,7 @@ export function evaluateType(type: Node | undefined, reach: Reach): readonly Def
     ...declared.flatMap(({ kind, node }) => (kind === 'instance' ? node : [])),
     ...(type.parent.type === 'TSTypeAnnotation' ? [injectedTokenOf(type.parent.parent) ?? []].flat() : []),
   ];
-  return [...withSubtypes(declared), ...tokens.flatMap((token) => providedFor(token, reach))];
+  return withoutRepeats([...withSubtypes(declared), ...tokens.flatMap((token) => providedFor(token, reach))]);
 }
 
 /** The values of the type that a name or a destructured object is declared with. */
@@ -94,7 +95,7 @@ const evaluateTypeNode = memoizeByReach((type: Node, reach): readonly Definition
   switch (type.type) {
     case 'TSUnionType':
     case 'TSIntersectionType':
-      return type.types.flatMap((one) => evaluateType(one, reach));
+      return withoutRepeats(type.types.flatMap((one) => evaluateType(one, reach)));
     case 'TSTypeLiteral':
       return [{ kind: 'shape', node: type }];
     case 'TSTypeQuery':

@@ -164,7 +164,7 @@ const typesOfAnnotation = memoize<Node, Types>((type) => {
     case 'TSLiteralType':
       return typesOf(type.literal);
     case 'TSUnionType':
-      return type.types.flatMap(declaredTypes);
+      return [...new Set(type.types.flatMap(declaredTypes))];
     // A branded type, such as `string & { brand: 'token' }`, is its primitive at run time.
     case 'TSIntersectionType':
       return type.types.some((part) => part.type === 'TSStringKeyword') ? ['string'] : UNKNOWN;
@@ -203,15 +203,13 @@ export function acceptsNull(read: Node): boolean {
   );
 }
 
-const MAX_ALIAS_DEPTH = 4;
-
 /** True if the type includes every string, unlike `'locked' | 'free'`. */
-export function includesString(type: Node, depth = 0): boolean {
-  if (type.type === 'TSUnionType') return type.types.some((part) => includesString(part, depth));
+export const includesString: (type: Node) => boolean = memoize<Node, boolean>((type) => {
+  if (type.type === 'TSUnionType') return type.types.some((part) => includesString(part));
   if (type.type !== 'TSTypeReference') return /^TS(?:String|Any|Unknown)Keyword$/.test(type.type);
   if (NAMED_TYPES[propertyName(type.typeName) ?? '']?.includes('string')) return true;
   const local: Node | undefined = bindingOf(type.typeName)?.defs[0]?.node;
-  if (local?.type === 'TSTypeParameter') return !local.constraint || includesString(local.constraint, depth);
-  const alias = depth < MAX_ALIAS_DEPTH ? declarationOf(type) : null;
-  return alias?.type === 'TSTypeAliasDeclaration' && includesString(alias.typeAnnotation, depth + 1);
-}
+  if (local?.type === 'TSTypeParameter') return !local.constraint || includesString(local.constraint);
+  const alias = declarationOf(type);
+  return alias?.type === 'TSTypeAliasDeclaration' && includesString(alias.typeAnnotation);
+}, false);
