@@ -145,6 +145,24 @@ test('a failed install restores a manifest that was formatted anew, and the lock
   expect(readAll(folder)).toEqual(before);
 });
 
+test.each([
+  ['install', 'kill -TERM $SCRIPT; exec sleep 600', ['package.json', 'pnpm-workspace.yaml']],
+  [
+    'set-up',
+    `if [ $1 = exec ]; then kill -TERM $SCRIPT; exec sleep 600; fi; ${INSTALL}`,
+    expect.arrayContaining(['vendor']) as string[],
+  ],
+])('SIGTERM during the %s ends the script and the program that it runs', (_, script, files) => {
+  const folder = project([], { 'package.json': '{"name":"shop"}', 'pnpm-workspace.yaml': '' });
+  const tools = project([], { pnpm: `#!/bin/sh\n${script}` });
+  chmodSync(join(tools, 'pnpm'), 0o755);
+  const env = { ...process.env, PATH: [tools, process.env.PATH].join(delimiter) };
+  // The output stays open for as long as any of the programs runs.
+  const args = ['-c', 'export SCRIPT=$$; exec "$@"', 'sh', process.execPath, ...INIT, folder, '--yes'];
+  expect(spawnSync('sh', args, { cwd: root, env }).status).toBe(143);
+  expect(readdirSync(folder)).toEqual(files);
+});
+
 function planRoot(manifest: object, files = {}): unknown {
   const folder = project([], { ...files, 'package.json': JSON.stringify({ name: 'shop', ...manifest }) });
   const [change] = planManifests(readTarget(folder), { lockproof: 'a.tgz', [PLUGIN]: 'b.tgz' });

@@ -1,6 +1,6 @@
 /** Installs the packed tarballs into a project, or leaves it as it was. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Problem } from '../../runtime/src/cli/command.js';
 import { messageOf } from '../../runtime/src/cli/errors.js';
@@ -13,6 +13,7 @@ import { isPublished, listTarballs, RUNTIME } from '../../runtime/src/cli/manife
 import { findRepository } from '../../runtime/src/cli/paths.js';
 import { PLUGIN } from '../../runtime/src/cli/plugin.js';
 import { installingAll, listManagerFiles } from '../../runtime/src/cli/project.js';
+import { replaceFile } from '../../runtime/src/cli/replace-files.js';
 import { listManifestsBelow, planManifests, type Tarballs, type Target } from './manifests.js';
 import type { Texts } from './texts.js';
 
@@ -92,7 +93,7 @@ function rememberPackages({ manifest, root, workspace }: Target, options: Option
     options.onLine(command);
     if (!(await runCommand(command, { ...options, cwd: root })))
       options.onLine(options.texts.reinstall(command));
-    for (const { path, content } of restored) writeFileSync(path, content);
+    for (const { path, content } of restored) replaceFile(path, content);
     removeCreated();
   };
 }

@@ -1,5 +1,6 @@
 /** `npm run init -- PROJECT`: packs the built clone, installs it into a project, and runs `lockproof init` there. */
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -18,6 +19,7 @@ import { readOrEmpty, relativePath } from '../../runtime/src/cli/paths.js';
 import { PLUGIN } from '../../runtime/src/cli/plugin.js';
 import { installingAll } from '../../runtime/src/cli/project.js';
 import { selectTexts } from '../../runtime/src/cli/run.js';
+import { exitCodeFor, STOP_SIGNALS, type StopSignal } from '../../runtime/src/cli/signals.js';
 import { Terminal } from '../../runtime/src/cli/terminal.js';
 import { textsFor } from '../../runtime/src/cli/texts/index.js';
 import { packTarball } from '../package/tarball.js';
@@ -35,8 +37,9 @@ const FLAGS = {
 } as const;
 
 const terminal = new Terminal(false);
-const cancellation = new AbortController();
-let hasChangesToUndo = false;
+let received: StopSignal | null = null;
+/** Ends the current step. Null while there is nothing to undo or to wait for. */
+let stopStep: ((signal: StopSignal) => void) | null = null;
 
 async function init(args: readonly string[]): Promise<void> {
   const common = selectTexts(args, textsFor(process.env));
@@ -68,8 +71,8 @@ async function init(args: readonly string[]): Promise<void> {
   const vendor = await install(target, packed ?? (await pack()), texts);
   terminal.say();
   const flags = `--lang ${common.language}${values.yes ? ' --yes' : ''}`;
-  const { status } = spawnSync(`${setUp} ${flags}`, { shell: true, stdio: 'inherit' });
-  if (status !== 0) throw new Problem(texts.unconfigured(folder, setUp));
+  if (received !== null || !(await runSetUp(`${setUp} ${flags}`)))
+    throw new Problem(texts.unconfigured(folder, setUp));
   terminal.say(`\n${texts.done(relativePath(vendor))}`);
 }
 
@@ -117,20 +120,34 @@ async function pack(): Promise<Tarballs> {
 
 function install(target: Target, packed: Tarballs, texts: Texts): Promise<string> {
   restoreShellEnvironment(CLONE);
-  hasChangesToUndo = true;
+  const cancellation = new AbortController();
+  stopStep = () => {
+    cancellation.abort();
+  };
   const onLine = (line: string): void => {
     terminal.say(terminal.styled('dim', line));
   };
   return installTarballs(target, packed, { texts, signal: cancellation.signal, onLine });
 }
 
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+/** The command may ask questions, so it shares the terminal and the process group. @returns true if it has exited with 0 */
+async function runSetUp(command: string): Promise<boolean> {
+  // A shell that stayed would not pass a signal on.
+  const line = process.platform === 'win32' ? command : `exec ${command}`;
+  const child = spawn(line, { shell: true, stdio: 'inherit' });
+  stopStep = (signal) => child.kill(signal);
+  const [code] = (await once(child, 'exit')) as [number | null];
+  return code === 0;
+}
+
+for (const signal of STOP_SIGNALS)
   process.on(signal, () => {
-    if (hasChangesToUndo) cancellation.abort();
-    else process.exit(EXIT.interrupted);
+    received = signal;
+    if (stopStep) stopStep(signal);
+    else process.exit(exitCodeFor(signal));
   });
 
 await init(process.argv.slice(2)).catch((error: unknown) => {
   terminal.aside(`lockproof: ${messageOf(error)}`);
-  process.exitCode = cancellation.signal.aborted ? EXIT.interrupted : EXIT.failed;
+  process.exitCode = received === null ? EXIT.failed : exitCodeFor(received);
 });

@@ -26,15 +26,20 @@ type Values<O extends Options> = {
 };
 
 /** `failed` means that the command could not finish its job. */
-export const EXIT = { fine: 0, found: 1, failed: 2, interrupted: 130 } as const;
+export const EXIT = { fine: 0, found: 1, failed: 2 } as const;
 export type Exit = (typeof EXIT)[keyof typeof EXIT];
 
-/** Hooks into the end of the process. */
+/** Hooks into the end of the process. Until a command uses one, a signal kills it at once, even in synchronous work. */
 export interface Life {
   /** Registers a clean-up. They run in reverse order, however the command ends. */
   readonly atEnd: (undo: () => unknown) => void;
   /** Resolves at Ctrl-C or SIGTERM. A command that calls it must then end by itself. */
   readonly untilStopped: () => Promise<void>;
+  /** A signal ends the process only where `work` awaits, or after it. `undo` runs if that leaves the work unfinished. */
+  readonly withSignalsDeferred: <Result>(
+    work: () => Promise<Result> | Result,
+    undo?: () => void,
+  ) => Promise<Result>;
 }
 
 export interface Call<O extends Options = Options> extends Life {
@@ -68,9 +73,6 @@ export const COMMON = {
 export class Problem extends Error {
   override name = 'Problem';
 }
-
-/** The command stopped early because of a signal. */
-export class Interrupted extends Problem {}
 
 /** @throws Problem for more positional arguments than a command reads */
 export function limitArguments({ paths, texts }: Pick<Call, 'paths' | 'texts'>, limit: number): void {

@@ -1,19 +1,20 @@
-/** The `lockproof` process: signals, clean-up and exit. */
-import { writeSync } from 'node:fs';
-import { EXIT } from './command.js';
-import { run } from './run.js';
+/** The `lockproof` process: clean-up, failed output and exit. */
+import { fstatSync, writeFileSync, writeSync } from 'node:fs';
+import { EXIT, type Life } from './command.js';
+import { tryOrNull } from './errors.js';
+import { run, selectTexts } from './run.js';
+import { exitCodeFor, Signals } from './signals.js';
 import { Terminal } from './terminal.js';
-import { textsFor } from './texts/index.js';
+import { textsFor, type Texts } from './texts/index.js';
 
-/** The shell's convention: 128 plus the signal's number. */
-const SIGNAL_EXIT = { SIGINT: 130, SIGTERM: 143, SIGPIPE: 141 } as const;
+/** What a shell shows after SIGPIPE. */
+const CLOSED_PIPE_EXIT = 141;
+/** The reader has gone, as `| head` does. Sockets and Windows have codes of their own. */
+const CLOSED_PIPE_CODES = ['EPIPE', 'ECONNRESET', 'EOF'];
 
-/** npm forwards Ctrl-C, so one key press arrives twice. A signal after this delay kills the process. */
-const DUPLICATE_SIGNAL_MS = 1_000;
-
+const args = process.argv.slice(2);
 const cleanups: (() => unknown)[] = [];
 let isExiting = false;
-let signalExit: number = SIGNAL_EXIT.SIGINT;
 /** Set by a command that handles Ctrl-C itself. */
 let onStop: (() => void) | null = null;
 
@@ -35,33 +36,65 @@ function exit(code: number): void {
   void runCleanups().finally(() => process.exit(code));
 }
 
-for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.on(signal, () => {
-    signalExit = SIGNAL_EXIT[signal];
-    if (onStop) onStop();
-    else exit(signalExit);
-    setTimeout(() => process.removeAllListeners(signal), DUPLICATE_SIGNAL_MS);
-  });
+/** Bypasses the streams, which may have failed, and cannot be flushed during an exit. */
+function printLastError(describe: (texts: Texts) => string): void {
+  const usual = textsFor(process.env);
+  const texts = tryOrNull(() => selectTexts(args, usual)) ?? usual;
+  tryOrNull(() => writeSync(process.stderr.fd, `lockproof: ${describe(texts)}\n`));
 }
+
+const signals = new Signals((signal) => {
+  if (onStop) onStop();
+  else exit(exitCodeFor(signal));
+});
+
+const life: Life = {
+  atEnd(cleanup) {
+    signals.hold();
+    cleanups.push(cleanup);
+  },
+  untilStopped() {
+    signals.hold();
+    return new Promise((resolve) => (onStop = resolve));
+  },
+  async withSignalsDeferred(work, undo = () => undefined) {
+    life.atEnd(undo);
+    try {
+      return await work();
+    } finally {
+      if (cleanups.includes(undo)) cleanups.splice(cleanups.indexOf(undo), 1);
+      await signals.release();
+    }
+  },
+};
+
 for (const stream of [process.stdout, process.stderr]) {
-  // The reader closed the pipe, as `| head` does.
-  stream.on('error', () => {
-    exit(SIGNAL_EXIT.SIGPIPE);
+  stream.on('error', ({ code = '', message }: NodeJS.ErrnoException) => {
+    const isClosed = CLOSED_PIPE_CODES.includes(code);
+    if (!isClosed && !isExiting) printLastError((texts) => texts.outputFailed(message));
+    exit(isClosed ? CLOSED_PIPE_EXIT : EXIT.failed);
   });
 }
+// Node ignores a short write to a file, so a disk that fills up during the last write would cut the output off without an error.
+if (tryOrNull(() => fstatSync(process.stdout.fd).isFile()))
+  process.stdout._write = (chunk: Buffer, _encoding, done) => {
+    try {
+      writeFileSync(process.stdout.fd, chunk);
+    } catch (error) {
+      done(error as Error);
+      return;
+    }
+    done();
+  };
 
 // Project code that a command loads, such as an ESLint configuration, may call `process.exit(0)` or await forever.
 process.on('exit', () => {
   if (isExiting) return;
-  writeSync(process.stderr.fd, `lockproof: ${textsFor(process.env).endedEarly}\n`);
+  printLastError((texts) => texts.endedEarly);
   process.exitCode = EXIT.failed;
 });
 
-const args = process.argv.slice(2);
 const terminal = new Terminal(args.includes('--json'));
-const code = await run(args, terminal, {
-  atEnd: (cleanup) => cleanups.push(cleanup),
-  untilStopped: () => new Promise((resolve) => (onStop = resolve)),
-});
+const code = await run(args, terminal, life);
 await terminal.flush();
-exit(code === EXIT.interrupted ? signalExit : code);
+exit(code);

@@ -15,6 +15,9 @@ export const findRepository = (folder: string): string | null =>
 export const relativePath = (path: string, from: string = process.cwd()): string =>
   relative(from, path).replaceAll(sep, '/');
 
+/** Null if the file does not exist. */
+export const readOrNull = (path: string): Buffer | null => (existsSync(path) ? readFileSync(path) : null);
+
 /** Reads a file that is only a hint, so that a missing or unreadable one cannot end a run. */
 export function readOrEmpty(path: string): string {
   return (existsSync(path) ? tryOrNull(() => readFileSync(path, 'utf8')) : null) ?? '';

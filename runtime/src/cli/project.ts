@@ -1,5 +1,5 @@
 /** The user's project: its installed packages and its package manager. */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -14,12 +14,6 @@ import { ancestorsOf, findRepository, readOrEmpty } from './paths.js';
  */
 export function findPackage(name: string, from: string = process.cwd()): string | null {
   return tryOrNull(() => pathToFileURL(createRequire(join(resolve(from), 'here.js')).resolve(name)).href);
-}
-
-/** Writes a file and creates its missing parent folders. */
-export function writeInto(file: string, text: string): void {
-  mkdirSync(dirname(resolve(file)), { recursive: true });
-  writeFileSync(file, text);
 }
 
 const NPM = {

@@ -1,7 +1,7 @@
 /** Dispatches to a command, and prints its errors. */
 import type { ConfigError } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import { COMMON, EXIT, Interrupted, Problem, readArguments, type Command, type Life } from './command.js';
+import { COMMON, EXIT, Problem, readArguments, type Command, type Life } from './command.js';
 import { version } from './installation.js';
 import { commandHelp, generalHelp } from './help.js';
 import { formatCommand } from './invocation.js';
@@ -53,7 +53,7 @@ export async function run(args: readonly string[], terminal: Terminal, life: Lif
     return await command.run({ paths, values, terminal, texts, ...life });
   } catch (error) {
     terminal.aside(`lockproof: ${describeError(error, texts)}`);
-    return error instanceof Interrupted ? EXIT.interrupted : EXIT.failed;
+    return EXIT.failed;
   }
 }
 

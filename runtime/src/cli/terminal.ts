@@ -104,18 +104,19 @@ export class Terminal {
   }
 
   /**
-   * Asks a yes-or-no question; Enter means yes.
+   * Asks a yes-or-no question; Enter means yes, and Ctrl-D no.
    *
    * @returns null without an interactive terminal
    */
   async ask(question: string): Promise<boolean | null> {
     if (this.json || !process.stdin.isTTY || !this.isInteractive) return null;
     const { createInterface } = await import('node:readline/promises');
-    const lines = createInterface({ input: process.stdin, output: this.#stderr });
-    // readline consumes Ctrl-C as a key press.
-    lines.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
+    // In raw mode, readline would consume Ctrl-C, and a signal would leave the terminal without its echo.
+    const lines = createInterface({ input: process.stdin, output: this.#stderr, terminal: false });
+    const endOfInput = new Promise<void>((resolve) => lines.once('close', resolve));
     try {
-      return !/^\s*(?:n|否|不)/i.test(await lines.question(`${render(question)} [Y/n] `));
+      const answer = await Promise.race([lines.question(`${render(question)} [Y/n] `), endOfInput]);
+      return typeof answer === 'string' && !/^\s*(?:n|否|不)/i.test(answer);
     } finally {
       lines.close();
     }

@@ -123,10 +123,7 @@ test('Ctrl-C writes nothing', async () => {
     cwd: folder,
     onOutput: (child) => child.kill('SIGINT'),
   });
-  expect(run).toMatchObject({
-    code: 130,
-    stderr: 'lockproof: the check was interrupted and wrote nothing\n',
-  });
+  expect(run).toMatchObject({ code: 130, stderr: '' });
   expect(names.filter((name) => read(folder, name) !== WRONG)).toEqual([]);
 });
 

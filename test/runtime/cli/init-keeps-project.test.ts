@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { newConfig } from '../../../runtime/src/cli/init/flat.js';
 import { planJobs } from '../../../runtime/src/cli/init/jobs.js';
 import { findInstallObstacle } from '../../../runtime/src/cli/install/manager.js';
-import { writeInto } from '../../../runtime/src/cli/project.js';
+import { replaceFile } from '../../../runtime/src/cli/replace-files.js';
 import { lockproofHere } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
 
@@ -97,7 +97,7 @@ test('a published package gains no local dependency from init, a fix or the edit
   expect(read(cwd, 'a.js')).toContain('redis.call');
   expect(read(cwd, 'package.json')).toBe(manifest);
   expect(findInstallObstacle(join(cwd, 'package.json'))).toBe('published');
-  writeInto(join(cwd, 'package.json'), manifest.replace('devD', 'd'));
+  replaceFile(join(cwd, 'package.json'), manifest.replace('devD', 'd'));
   expect((await init(cwd)).stdout).toContain('If you publish package.json');
 });
 
@@ -107,7 +107,7 @@ test.each(['.github/workflows/ci.yml', '.gitlab-ci.yml'])(
     const root = project([], { ...WORKSPACE, [file]: '' });
     const added = ['api', 'api', 'api 2', 'api 2', '.', 'worker'].map((folder) => {
       const jobs = planJobs(join(root, folder));
-      for (const { path, after } of jobs) writeInto(path, after);
+      for (const { path, after } of jobs) replaceFile(path, after);
       return jobs.length;
     });
     expect(added).toEqual([1, 0, 1, 0, 1, 0]);

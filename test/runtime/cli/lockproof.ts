@@ -1,5 +1,6 @@
 /** Runs the CLI, either built in a child process or from source in the test's process. */
 import { spawn, type ChildProcess } from 'node:child_process';
+import { constants } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { setFlagsFromString } from 'node:v8';
@@ -20,6 +21,7 @@ export const ESLINT = [...V8_FLAGS, join(root, 'node_modules/eslint/bin/eslint.j
 export const ORDERED_ENV = { ...process.env, UV_THREADPOOL_SIZE: '1' };
 
 export interface Run {
+  /** As a shell shows it: 128 plus the number of a signal that has ended the process. */
   code: number | null;
   stdout: string;
   stderr: string;
@@ -28,17 +30,26 @@ export interface Run {
 export interface RunOptions {
   cwd?: string;
   env?: Readonly<Record<string, string>>;
+  /** A command of `sh` in which `"$@"` stands for the program, to limit or redirect it. */
+  shell?: string;
   /** Is called when it begins to print. */
   onOutput?: (child: ChildProcess) => void;
 }
 
 /** Runs `lockproof` with these arguments, in English. */
 export function lockproof(args: readonly string[], options: RunOptions = {}): Promise<Run> {
-  const { cwd = root, env = {}, onOutput } = options;
+  const { cwd = root, env = {}, shell, onOutput } = options;
   // A test that limits the heap needs Node's own defaults for the rest.
   const flags = env.NODE_OPTIONS ? [] : V8_FLAGS;
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [...flags, BIN, ...args], {
+    const [program = '', ...words] = [
+      ...(shell ? ['sh', '-c', shell, 'sh'] : []),
+      process.execPath,
+      ...flags,
+      BIN,
+      ...args,
+    ];
+    const child = spawn(program, words, {
       cwd,
       env: { ...process.env, LC_ALL: 'C', ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -48,8 +59,8 @@ export function lockproof(args: readonly string[], options: RunOptions = {}): Pr
     child.stdout.once('data', () => onOutput?.(child));
     child.stderr.on('data', (chunk: Buffer) => (run.stderr += chunk.toString()));
     child.once('error', reject);
-    child.once('close', (code) => {
-      resolve({ ...run, code });
+    child.once('close', (code, signal) => {
+      resolve({ ...run, code: signal ? 128 + constants.signals[signal] : code });
     });
   });
 }
@@ -73,7 +84,11 @@ export async function lockproofHere(
     const code = await runHere(
       args,
       new Terminal(args.includes('--json'), out as unknown as Screen, aside as unknown as Screen),
-      { atEnd: (undo) => undos.unshift(undo), untilStopped: () => stopped },
+      {
+        atEnd: (undo) => undos.unshift(undo),
+        untilStopped: () => stopped,
+        withSignalsDeferred: async (work) => work(),
+      },
     );
     for (const undo of undos) await undo();
     return { code, stdout: out.text, stderr: aside.text };

@@ -1,37 +1,12 @@
 /** A plan is synchronous, and may take seconds. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { Progress, type Session } from '../../../runtime/src/cli/check/progress.js';
 import { setUp } from '../../eslint-plugin/project/support.js';
-import { lockproof } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
-
-/** Presses Ctrl-C in the plan for b.js, which then never ends by itself. */
-const ENDLESS_PLAN = `import { subscribe } from 'node:diagnostics_channel';
-subscribe('lockproof:work', ({ plan }) => {
-  if (!plan?.includes('b.js')) return;
-  process.kill(process.pid, 'SIGINT');
-  for (;;);
-});
-export default [{}];`;
-
-test.each(['--fix', '--json'])(
-  'Ctrl-C ends a running plan of check %s, and no file changes',
-  async (flag) => {
-    const files = { 'a.js': WRONG, 'b.js': WRONG };
-    const cwd = project(LINTER, { ...files, 'eslint.config.js': ENDLESS_PLAN });
-    const { code, stdout, stderr } = await lockproof(['check', '--threads', '1', flag], { cwd });
-    expect(stdout + stderr).toContain('the check was interrupted and wrote nothing');
-    expect(code).toBe(130);
-    for (const name of Object.keys(files)) expect(readFileSync(join(cwd, name), 'utf8')).toBe(WRONG);
-  },
-);
 
 test('the status of a long step counts its seconds', async () => {
   const terminal = { isInteractive: true, progress: vi.fn() };
-  const session = { terminal, untilStopped: () => new Promise(() => undefined) };
-  const progress = new Progress(session as unknown as Session);
+  const progress = new Progress({ terminal } as unknown as Session);
   await progress.step(3, 7, join(process.cwd(), 'a.js'));
   const later = performance.now() + 5_000;
   const clock = vi.spyOn(performance, 'now').mockReturnValue(later);

@@ -1,15 +1,7 @@
 /** Analyses one file at a time. The main thread and each worker have their own instance. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type {
-  FileSummary,
-  Finding,
-  Fix,
-  HostConfig,
-  Project,
-  RequestOptions,
-  Rewrite,
-} from 'eslint-plugin-lockproof/project';
+import type { FileSummary, Finding, HostConfig, Project, Rewrite } from 'eslint-plugin-lockproof/project';
 import type { Text } from 'eslint-plugin-lockproof/text';
 import { findRuntimeSpec, manifestFor } from '../manifest.js';
 import { ancestorsOf } from '../paths.js';
@@ -70,8 +62,7 @@ export class Analyzer {
 
   async previewFix(finding: ReportedFinding): Promise<ReportedFinding['fix']> {
     if (finding.fix) return finding.fix;
-    const plan = (request?: RequestOptions): Promise<Fix> => this.project.previewFix(finding, request);
-    const fix = await (this.#progress?.interruptibly(plan) ?? plan());
+    const fix = await this.project.previewFix(finding, this.#progress?.request);
     return fix.kind === 'declined'
       ? { kind: fix.kind, id: fix.reason, reason: fix.message[this.setup.language] }
       : this.describeFix(fix);

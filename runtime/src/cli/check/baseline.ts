@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { BaselineEntry } from 'eslint-plugin-lockproof/project';
 import { groupBy } from '../groups.js';
-import { readOrEmpty, relativePath } from '../paths.js';
+import { readOrNull, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
-import { writeInto } from '../project.js';
+import type { FileWrite } from '../replace-files.js';
 import { analyzeRecordedFiles, listRecords } from './baseline-scope.js';
 import { createHiddenTest } from './hidden.js';
 import { findingId, type BaselineSummary, type CheckResult } from './result.js';
@@ -116,21 +116,31 @@ export async function applyBaseline(
   };
 }
 
-export async function writeBaseline(
+/** What a run reports of its baselines, and the writes that make it true. */
+export interface BaselineUpdate {
+  readonly summary: BaselineSummary;
+  readonly writes: readonly FileWrite[];
+}
+
+export async function planRecording(
   file: string,
   result: CheckResult,
   context: RunContext,
-): Promise<BaselineSummary> {
-  await writeFormatted(file, context.model.formatBaseline(file, result), context);
-  return { file, written: result.findings.length, old: 0, repaired: 0 };
+): Promise<BaselineUpdate> {
+  return {
+    summary: { file, written: result.findings.length, old: 0, repaired: 0 },
+    writes: [await planFormatted(file, context.model.formatBaseline(file, result), context)],
+  };
 }
 
 /** A baseline is committed, so the project's Prettier or Biome checks it too. */
-export async function writeFormatted(
+export async function planFormatted(
   file: string,
   text: string,
   { model, options }: RunContext,
-): Promise<void> {
-  const change = { path: resolve(file), before: readOrEmpty(file), after: text, edits: [] };
-  writeInto(file, options.trustsProject ? (await model.formatChange(change)).after : text);
+): Promise<FileWrite> {
+  const [path, before] = [resolve(file), readOrNull(file)];
+  const change = { path, before: before?.toString() ?? '', after: text, edits: [] };
+  const { after } = options.trustsProject ? await model.formatChange(change) : change;
+  return { path, before, after: Buffer.from(after) };
 }

@@ -3,8 +3,8 @@ import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineCommand, Problem } from '../command.js';
 import { loadModel } from '../plugin.js';
-import { writeInto } from '../project.js';
 import { TEXTS } from '../texts/index.js';
+import { writeOutput } from '../write-files.js';
 import { readEslintConfigs } from './eslint-config.js';
 import { printForAgent } from './formats/agent.js';
 import { printForGithub } from './formats/github.js';
@@ -12,7 +12,7 @@ import { toJson } from './formats/json.js';
 import { printText } from './formats/text.js';
 import { FLAGS, readOptions } from './options.js';
 import { exitCodeOf } from './result.js';
-import { runCheck, type CheckContext } from './run.js';
+import { runCheck, type CheckContext, type Run } from './run.js';
 import { shrinkLargeHeap, tuneV8, watchHeap } from './v8.js';
 
 const PRINTERS = { text: printText, agent: printForAgent, github: printForGithub };
@@ -29,12 +29,13 @@ export const command = defineCommand(FLAGS, async (given) => {
   tuneV8();
   const stopWatching = watchHeap();
   const run = await runCheck(context).finally(stopWatching);
-  if (terminal.json) terminal.result(toJson(run));
-  else await PRINTERS[options.format](run);
-  if (options.sarif !== undefined)
-    writeJson(options.sarif, (await import('./formats/sarif.js')).toSarif(run));
-  if (options.gitlab !== undefined)
-    writeJson(options.gitlab, (await import('./formats/gitlab.js')).toGitlab(run));
+  try {
+    // The reports come first, because a reader that closes the pipe ends the process.
+    await writeReports(run);
+  } finally {
+    if (terminal.json) terminal.result(toJson(run));
+    else await PRINTERS[options.format](run);
+  }
   for (const path of run.result.unmatched) terminal.aside(`lockproof: ${run.texts.check.noMatch(path)}`);
   shrinkLargeHeap();
   run.analyzer.project.cache.save();
@@ -58,6 +59,10 @@ function assertWritable({ model: { languageOfFile }, options, texts }: CheckCont
   }
 }
 
-function writeJson(file: string, report: object): void {
-  writeInto(file, `${JSON.stringify(report, null, 2)}\n`);
+async function writeReports(run: Run): Promise<void> {
+  const { sarif, gitlab } = run.options;
+  const write = (path: string, report: object): Promise<void> =>
+    writeOutput(path, `${JSON.stringify(report, null, 2)}\n`, run);
+  if (sarif !== undefined) await write(sarif, (await import('./formats/sarif.js')).toSarif(run));
+  if (gitlab !== undefined) await write(gitlab, (await import('./formats/gitlab.js')).toGitlab(run));
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Problem } from '../command.js';
 import { addRuntime, findRuntimeSpec, listManifests, parseManifest } from '../manifest.js';
 import { relativePath } from '../paths.js';
-import { FileChangedError, replaceFiles, type Replacement } from '../replace-files.js';
+import type { Replacement } from '../replace-files.js';
 import type { Texts } from '../texts/index.js';
 import type { CheckContext } from './run.js';
 
@@ -38,14 +38,4 @@ function planManifest(path: string, { check }: Texts): Replacement | null {
   const spec = findRuntimeSpec(path);
   const after = spec === null ? null : addRuntime(before.toString(), spec);
   return after === null ? null : { path, before, after: Buffer.from(after) };
-}
-
-export function writeReplacements(files: readonly Replacement[], { check }: Texts): void {
-  try {
-    replaceFiles(files);
-  } catch (error) {
-    if (error instanceof FileChangedError)
-      throw new Problem(check.changedMeanwhile(relativePath(error.message)));
-    throw new Problem(check.writeFailed((error as Error).message));
-  }
 }

@@ -19,10 +19,7 @@ export async function fixInMemory({ files, isExcluded }: Selection, context: Run
   // All safe fixes are applied before the first unsafe one.
   for (const skipsUnsafe of options.unsafeFixes ? [true, false] : [true]) {
     const choose = async (finding: Finding): Promise<Rewrite | null> => {
-      await progress.throwIfStopped();
-      const fix = await progress.interruptibly((request) =>
-        project.planFix(finding, { ...request, mayEdit, skipsUnsafe }),
-      );
+      const fix = await project.planFix(finding, { ...progress.request, mayEdit, skipsUnsafe });
       if (fix.kind === 'declined' || (fix.kind === 'unsafe' && skipsUnsafe)) return null;
       return fix.files.every(({ path }) => mayEdit(path)) ? fix : null;
     };

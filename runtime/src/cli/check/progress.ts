@@ -1,10 +1,9 @@
-/** Shows progress on long runs, and lets Ctrl-C through synchronous work. */
-import { setImmediate } from 'node:timers/promises';
-import { createContext, Script } from 'node:vm';
-import type { RequestOptions } from 'eslint-plugin-lockproof/project';
-import { Interrupted, type Call } from '../command.js';
+/** Shows progress on long runs, and cancels one that is about to exhaust the heap. */
+import type { Call } from '../command.js';
 import { relativePath } from '../paths.js';
+import { pollEvents } from '../signals.js';
 import { singleLine } from '../terminal.js';
+import { isHeapExhausted } from './v8.js';
 
 const POLL_MS = 100;
 /** A CI log gets a line at this interval, in place of a status line. */
@@ -12,7 +11,7 @@ const LOG_MS = 30_000;
 /** The status of a step that takes longer shows its duration. */
 const LONG_STEP_MS = 2_000;
 
-export type Session = Pick<Call, 'terminal' | 'texts' | 'untilStopped'>;
+export type Session = Pick<Call, 'terminal' | 'texts' | 'withSignalsDeferred'>;
 
 export class Progress {
   /** For a request of the project. Each file that it visits is a step, and the analysis keeps the status current within one. */
@@ -20,22 +19,18 @@ export class Progress {
     onFile: this.step.bind(this),
     isCancelled: (): boolean => {
       this.#show();
-      return false;
+      return isHeapExhausted();
     },
   };
 
   readonly #session: Session;
-  #isStopped = false;
   #step: { done: number; total: number; path: string; startedAt: number } | undefined;
   #polledAt = performance.now();
   #shownAt = performance.now();
   #loggedAt = performance.now();
-  #sandbox: object | undefined;
 
-  /** From here on, Ctrl-C takes effect only in `step`, `interruptibly` and `throwIfStopped`. */
   constructor(session: Session) {
     this.#session = session;
-    void session.untilStopped().then(() => (this.#isStopped = true));
   }
 
   async step(done: number, total: number, path: string): Promise<void> {
@@ -44,32 +39,8 @@ export class Progress {
     if (now - this.#polledAt < POLL_MS) return;
     this.#polledAt = now;
     this.#show();
-    await this.throwIfStopped();
-  }
-
-  /**
-   * Lets Ctrl-C end a request that does not return to the event loop for seconds, such as a plan. V8 then skips all `finally` blocks,
-   * so the project must not be used or stored afterwards.
-   */
-  async interruptibly<T>(task: (options: RequestOptions) => Promise<T>): Promise<T> {
-    const sandbox = Object.assign((this.#sandbox ??= createContext()), { task: () => task(this.request) });
-    try {
-      return await (new Script('task()').runInContext(sandbox, { breakOnSigint: true }) as Promise<T>);
-    } catch (error) {
-      const isInterrupted = (error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED';
-      throw isInterrupted ? this.#interruption() : error;
-    }
-  }
-
-  async throwIfStopped(): Promise<void> {
-    // Node delivers signals in the poll phase of its event loop, which is certain to run only between two immediates.
-    await setImmediate();
-    await setImmediate();
-    if (this.#isStopped) throw this.#interruption();
-  }
-
-  #interruption(): Interrupted {
-    return new Interrupted(this.#session.texts.check.interrupted);
+    // Timers and the reports of worker threads need the event loop.
+    await pollEvents();
   }
 
   #show(): void {

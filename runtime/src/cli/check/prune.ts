@@ -1,28 +1,27 @@
 /** Removes the records of a baseline that a complete analysis shows to be of no further use. */
 import { relativePath } from '../paths.js';
+import type { FileWrite } from '../replace-files.js';
 import { listRecords, type BaselineRecord } from './baseline-scope.js';
-import { writeFormatted, type Comparison } from './baseline.js';
-import type { BaselineSummary } from './result.js';
+import { planFormatted, type BaselineUpdate, type Comparison } from './baseline.js';
 import type { RunContext } from './run.js';
 
 /**
  * @param before the comparison before a fix. What was unused then stays, since it may be meant for a run with another preset.
  */
-export async function pruneBaselines(
+export async function planPruning(
   compared: Comparison,
   before: Comparison | null,
   context: RunContext,
-): Promise<BaselineSummary> {
+): Promise<BaselineUpdate> {
   const { removed, kept } = await sortUnused(compared, before, context);
-  let summary = { ...compared.result.baseline, ...(kept.length > 0 && { kept }) };
+  const summary = { ...compared.result.baseline, ...(kept.length > 0 && { kept }) };
   if (!before) summary.repaired = compared.entries.reduce((sum, entry) => sum + (removed.get(entry) ?? 0), 0);
+  const writes: FileWrite[] = [];
   for (const file of compared.files) {
     const text = context.model.pruneBaseline(file, removed);
-    if (text === null) continue;
-    await writeFormatted(file, text, context);
-    summary = { ...summary, pruned: true };
+    if (text !== null) writes.push(await planFormatted(file, text, context));
   }
-  return summary;
+  return { summary: writes.length > 0 ? { ...summary, pruned: true } : summary, writes };
 }
 
 async function sortUnused(

@@ -6,21 +6,22 @@ import { languageOf } from 'eslint-plugin-lockproof/text';
 import { Problem } from '../command.js';
 import { ancestorsOf, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
+import { writeFiles } from '../write-files.js';
 import { Analyzer, type AnalyzerSetup, type FileReport } from './analyzer.js';
-import { applyBaseline, findBaseline, writeBaseline } from './baseline.js';
+import { applyBaseline, findBaseline, planRecording } from './baseline.js';
 import type { SourceFile } from './discover.js';
 import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
-import { writeReplacements } from './fix-plan.js';
 import { fixInMemory } from './fixer.js';
 import { createHiddenTest } from './hidden.js';
 import type { CheckOptions } from './options.js';
 import { analyzeFiles } from './pool.js';
 import { Progress, type Session } from './progress.js';
-import { pruneBaselines } from './prune.js';
+import { planPruning } from './prune.js';
 import { findDependents, findOutsideFindings, suppressHidden } from './related.js';
 import { findingId, listCalls, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 import { planShownFixes } from './shown-fixes.js';
+import { HEAP_LIMIT_MB } from './v8.js';
 
 export interface CheckContext extends Session {
   readonly model: Model;
@@ -39,6 +40,17 @@ export interface Run extends RunContext {
 }
 
 export async function runCheck(check: CheckContext): Promise<Run> {
+  try {
+    return await runStages(check);
+  } catch (error) {
+    // Only a full heap cancels an analysis.
+    if (error instanceof check.model.CancelledError)
+      throw new Problem(check.texts.check.outOfMemory(HEAP_LIMIT_MB));
+    throw error;
+  }
+}
+
+async function runStages(check: CheckContext): Promise<Run> {
   const { model, options, terminal, texts } = check;
   const { baseline, fix } = options;
   assertKnownRules(check);
@@ -81,18 +93,19 @@ export async function runCheck(check: CheckContext): Promise<Run> {
   // A mistyped path would leave an incomplete baseline that later runs never replace.
   const writesBaseline = baseline && !entries && result.unmatched.length === 0;
   const shown = writesBaseline ? fresh : await planShownFixes(fresh, context);
-  await progress.throwIfStopped();
-  if (plan && fix === 'write') writeReplacements([...plan.sources, ...plan.manifests], texts);
-  const prunes = compared && (options.prunesBaseline || beforeFix);
-  const summary = prunes ? await pruneBaselines(compared, beforeFix, context) : shown.baseline;
+  const update = writesBaseline
+    ? await planRecording(baseline, shown, context)
+    : compared && (options.prunesBaseline || beforeFix)
+      ? await planPruning(compared, beforeFix, context)
+      : { summary: shown.baseline, writes: [] };
+  const fixed = plan && fix === 'write' ? [...plan.sources, ...plan.manifests] : [];
+  await writeFiles([...fixed, ...update.writes], context);
   const failsOnUndecided =
     options.isDefaultFailOn && analyzer.project.isRuleChosen('no-undecided-lock', process.cwd());
   return {
     ...context,
     options: failsOnUndecided ? { ...options, failOn: 'undecided' } : options,
-    result: writesBaseline
-      ? { ...shown, findings: [], baseline: await writeBaseline(baseline, shown, context) }
-      : { ...shown, baseline: summary },
+    result: { ...shown, findings: writesBaseline ? [] : shown.findings, baseline: update.summary },
   };
 }
 

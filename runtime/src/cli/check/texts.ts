@@ -41,7 +41,12 @@ export const catalog = {
     en: (file: string, cause: string) => `${file} is not valid JSON: ${cause}`,
     zh: (file, cause) => `${file} 不是有效的 JSON：${cause}`,
   }),
-  interrupted: { en: 'the check was interrupted and wrote nothing', zh: '检查已中断，没有写入任何文件' },
+  outOfMemory: message({
+    en: (megabytes: number) =>
+      `the analysis needs more than Node's heap of ${megabytes} MB, and nothing was written. Raise the limit, as with NODE_OPTIONS=--max-old-space-size=${Math.max(1_024, 2 * megabytes)}, or check fewer files at a time`,
+    zh: (megabytes) =>
+      `Node 的 ${megabytes} MB 堆内存不足以完成分析，没有写入任何文件。请提高上限（例如 NODE_OPTIONS=--max-old-space-size=${Math.max(1_024, 2 * megabytes)}），或每次检查更少的文件`,
+  }),
 
   levels: {
     error: { en: 'error', zh: '错误' },
@@ -275,10 +280,6 @@ export const catalog = {
   changedMeanwhile: message({
     en: (file: string) => `nothing was written: ${file} has changed since it was read. Run the command again`,
     zh: (file) => `没有写入任何文件：${file} 在读取后被修改过。请重新运行`,
-  }),
-  writeFailed: message({
-    en: (cause: string) => `the changes could not be written: ${cause}`,
-    zh: (cause) => `无法写入修改：${cause}`,
   }),
 
   fixed: message({

@@ -1,6 +1,6 @@
 /** Fits V8's collector and compiler to a run of `check`. */
 import { availableParallelism } from 'node:os';
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 /** Setting a flag invalidates the code cache of Node's own modules, so it comes after the imports. */
@@ -35,9 +35,44 @@ export function watchHeap(): () => void {
 /** The cache is written through buffers outside the heap, so V8 would keep the dead trees and traces beside them. */
 export function shrinkLargeHeap(): void {
   if (!isHeapLarge()) return;
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as () => void;
   // The second collection returns the pages that the first has emptied.
-  collect();
-  collect();
+  collectGarbage();
+  collectGarbage();
+}
+
+function collectGarbage(): void {
+  setFlagsFromString('--expose-gc');
+  (runInNewContext('gc') as () => void)();
+}
+
+/** The size at which V8 aborts. Its own figure includes the young generation, which is a large part of a heap that a flag has made small. */
+function readHeapLimitMb(): number {
+  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
+  const chosen = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
+  return Math.min(chosen || Infinity, Math.floor(getHeapStatistics().heap_size_limit / 2 ** 20));
+}
+
+export const HEAP_LIMIT_MB = readHeapLimitMb();
+
+/** V8 gives up after a few collections that leave this share of the heap in use. */
+const EXHAUSTED_SHARE = 0.8;
+/** A collection is forced only well above that, so that a run just below it does not spend its time there. */
+const COLLECTED_SHARE = 0.88;
+const EXHAUSTION_POLL_MS = 10;
+let polledAt = 0;
+
+const readOldShare = (): number =>
+  getHeapSpaceStatistics()
+    .filter(({ space_name: name }) => !name.startsWith('new_'))
+    .reduce((sum, space) => sum + space.space_used_size, 0) /
+  (HEAP_LIMIT_MB * 2 ** 20);
+
+/** True shortly before V8 would abort the process, which nothing can catch. One large allocation may still get there first. */
+export function isHeapExhausted(): boolean {
+  const now = performance.now();
+  if (now - polledAt < EXHAUSTION_POLL_MS) return false;
+  polledAt = now;
+  if (readOldShare() < COLLECTED_SHARE) return false;
+  collectGarbage();
+  return readOldShare() > EXHAUSTED_SHARE;
 }

@@ -4,15 +4,16 @@ import { relative } from 'node:path';
 import { ARG, readArgs } from '../args.js';
 import { defineCommand, EXIT, Problem } from '../command.js';
 import { INSTALL_GUIDE } from '../installation.js';
-import { findPackage, writeInto } from '../project.js';
+import { findPackage } from '../project.js';
 import { resolveModule } from '../prove/load-module.js';
+import { writeFiles } from '../write-files.js';
 import { planTest } from './plan.js';
 import { COMMANDS } from './template.js';
 
 const quoteForShell = (path: string): string =>
   /^[\p{L}\d_./\\@-]+$/u.test(path) ? path : `"${path.replace(/["$`]/g, '\\$&')}"`;
 
-export const command = defineCommand({ out: { type: 'string', value: 'FILE' }, arg: ARG }, (call) => {
+export const command = defineCommand({ out: { type: 'string', value: 'FILE' }, arg: ARG }, async (call) => {
   const { texts, terminal, values, paths } = call;
   const [path] = paths;
   if (path === undefined || paths.length > 1) throw new Problem(texts.notOneFile('MODULE'));
@@ -29,9 +30,9 @@ export const command = defineCommand({ out: { type: 'string', value: 'FILE' }, a
   if (existsSync(out)) throw new Problem(texts['init-test'].exists(shown));
 
   terminal.sayFirst([[texts.writes, shown]]);
-  writeInto(out, text);
+  await writeFiles([{ path: out, before: null, after: Buffer.from(text) }], call);
   const run = `${COMMANDS[runner]} ${quoteForShell(shown)}`;
   if (terminal.json) terminal.result({ file: shown, runner, run });
   else terminal.say(texts['init-test'].written(run));
-  return Promise.resolve(EXIT.fine);
+  return EXIT.fine;
 });

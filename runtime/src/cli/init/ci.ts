@@ -1,11 +1,12 @@
 /** The last steps of `init --ci`: it offers a baseline of the findings that are left, and a job that fails on new ones. */
-import { writeBaseline } from '../check/baseline.js';
+import { planRecording } from '../check/baseline.js';
 import type { Run } from '../check/run.js';
 import { formatCommand } from '../invocation.js';
 import { relativePath } from '../paths.js';
-import { writeInto } from '../project.js';
+import type { FileWrite } from '../replace-files.js';
+import { writeFiles } from '../write-files.js';
 import { BASELINE_FILE, planBaselineKeys } from './baseline.js';
-import { formatText, showChanges, type TextChange } from './edits.js';
+import { formatText, showChanges, toFileWrite, type TextChange } from './edits.js';
 import { planJobs } from './jobs.js';
 
 export interface CiSetup {
@@ -20,8 +21,9 @@ export const NO_CI_SETUP: CiSetup = { baseline: null, jobs: [] };
 /** @param isConfirmed true with `--yes` */
 export async function setUpCi(run: Run, isConfirmed: boolean): Promise<CiSetup> {
   const { terminal, texts, result, model } = run;
-  const offer = async (drafts: readonly TextChange[], question: string): Promise<boolean> => {
-    if (drafts.length === 0) return false;
+  /** @returns the writes that the user has agreed to */
+  const offer = async (drafts: readonly TextChange[], question: string): Promise<FileWrite[]> => {
+    if (drafts.length === 0) return [];
     const changes = await Promise.all(
       drafts.map(async (draft) => ({ ...draft, after: await formatText(draft, model) })),
     );
@@ -29,8 +31,7 @@ export async function setUpCi(run: Run, isConfirmed: boolean): Promise<CiSetup> 
     showChanges(changes, terminal);
     const answer = isConfirmed || (await terminal.ask(question));
     if (answer === null) terminal.say(texts.init.notAsked(question, formatCommand('init', '--ci', '--yes')));
-    for (const { path, after } of answer ? changes : []) writeInto(path, after);
-    return answer === true;
+    return answer ? changes.map((change) => toFileWrite(change, texts)) : [];
   };
 
   // An earlier baseline stays as it is, so that the findings which it lacks go on failing.
@@ -38,14 +39,19 @@ export async function setUpCi(run: Run, isConfirmed: boolean): Promise<CiSetup> 
   const question = isRecorded
     ? texts.init.useBaseline(BASELINE_FILE)
     : texts.init.recordBaseline(BASELINE_FILE);
-  const hasBaseline = await offer(planBaselineKeys(run), question);
-  if (hasBaseline && !isRecorded) await writeBaseline(BASELINE_FILE, result, run);
+  const keys = await offer(planBaselineKeys(run), question);
+  const hasBaseline = keys.length > 0;
+  // A configuration that names a missing baseline would fail every check, so both are written together.
+  const recording = hasBaseline && !isRecorded ? await planRecording(BASELINE_FILE, result, run) : null;
+  await writeFiles([...keys, ...(recording?.writes ?? [])], run);
   if (hasBaseline)
     terminal.say(texts.init.baselineNamed(BASELINE_FILE, formatCommand('check', '--no-baseline')));
 
   const planned = planJobs(process.cwd());
   const files = planned.map(({ path }) => relativePath(path));
-  const jobs = (await offer(planned, texts.init.addJob(files.join(', ')))) ? files : [];
+  const agreed = await offer(planned, texts.init.addJob(files.join(', ')));
+  await writeFiles(agreed, run);
+  const jobs = agreed.length > 0 ? files : [];
   if (jobs.length > 0) terminal.say(texts.init.jobAdded(jobs.join(', ')));
   return { baseline: hasBaseline ? BASELINE_FILE : null, jobs };
 }

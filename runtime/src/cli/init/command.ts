@@ -1,7 +1,7 @@
 /** `lockproof init`: configures the rules, makes the runtime a production dependency, and runs the first check. */
 import { dirname, resolve } from 'node:path';
 import { Discovery } from '../check/discover.js';
-import { planManifests, writeReplacements } from '../check/fix-plan.js';
+import { planManifests } from '../check/fix-plan.js';
 import { toJson } from '../check/formats/json.js';
 import { printSummary } from '../check/formats/summary.js';
 import { readOptions } from '../check/options.js';
@@ -17,6 +17,7 @@ import { relativePath } from '../paths.js';
 import { loadModel, type Model } from '../plugin.js';
 import { installingAll } from '../project.js';
 import type { Replacement } from '../replace-files.js';
+import { writeFiles } from '../write-files.js';
 import { NO_CI_SETUP, setUpCi } from './ci.js';
 import { formatText, showChanges } from './edits.js';
 import { checkTarballs, listFollowUps } from './follow-ups.js';
@@ -43,8 +44,8 @@ export const command = defineCommand(FLAGS, async (call) => {
     terminal.say(texts.init.cancelled);
     return EXIT.fine;
   }
-  if (editsConfig) problem = await writeConfig(plan, sources, texts);
-  const install = writeDependency(call);
+  if (editsConfig) problem = await writeConfig(plan, sources, call);
+  const install = await writeDependency(call);
 
   const config = relativePath(plan.path);
   const changed = editsConfig && problem === null;
@@ -118,10 +119,11 @@ async function confirm(
 }
 
 /** Plans again, because `package.json` may also hold the ESLint configuration. Returns the command that updates the lock file. */
-function writeDependency({ terminal, texts }: Session): string | null {
+async function writeDependency(session: Session): Promise<string | null> {
+  const { terminal, texts } = session;
   const [manifest] = planManifests([resolve('package.json')], texts);
   if (!manifest) return null;
-  writeReplacements([manifest], texts);
+  await writeFiles([manifest], session);
   const install = installingAll(dirname(manifest.path));
   terminal.say(texts.check.runtimeAdded([relativePath(manifest.path)], install));
   return install;

@@ -1,15 +1,26 @@
 /** Text edits, and their preview. */
+import { isUtf8 } from 'node:buffer';
 import type { Edit } from 'eslint-plugin-lockproof/project';
+import { Problem } from '../command.js';
 import { hunksBetween } from '../lines.js';
-import { relativePath } from '../paths.js';
+import { readOrNull, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
+import type { FileWrite } from '../replace-files.js';
 import type { Terminal } from '../terminal.js';
+import type { Texts } from '../texts/index.js';
 
 export interface TextChange {
   readonly path: string;
   /** Null for a new file. */
   readonly before: string | null;
   readonly after: string;
+}
+
+/** @throws Problem if the file is not UTF-8, because its text has then lost the other bytes */
+export function toFileWrite({ path, before, after }: TextChange, texts: Texts): FileWrite {
+  const bytes = readOrNull(path);
+  if (bytes && !isUtf8(bytes)) throw new Problem(texts.init.notUtf8(relativePath(path)));
+  return { path, before: before === null ? null : Buffer.from(before), after: Buffer.from(after) };
 }
 
 /** @param edits must not overlap */

@@ -1,9 +1,12 @@
 /** Writes the planned configuration, and takes it back unless the project's own lint stays as it was. */
-import { rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { rmSync, statSync, utimesSync } from 'node:fs';
 import type { ESLint, Linter } from 'eslint';
 import { createEslint, describeConfigError, type ConfigKind } from '../eslint.js';
 import { relativePath } from '../paths.js';
+import { replaceFile } from '../replace-files.js';
 import type { Texts } from '../texts/index.js';
+import { writeFiles, type Writer } from '../write-files.js';
+import { toFileWrite } from './edits.js';
 import { listHiddenConfigs, listSamples, readOtherRules } from './other-rules.js';
 import { PRESET, type ConfigPlan } from './plan.js';
 
@@ -39,33 +42,52 @@ export async function findObstacle(
 export async function writeConfig(
   { path, eslint, before, after }: ConfigPlan,
   sources: readonly string[],
-  texts: Texts,
+  writer: Writer,
 ): Promise<string | null> {
   if (after === null) return null;
+  const { texts } = writer;
+  const write = toFileWrite({ path, before, after }, texts);
   if (!eslint) {
-    writeFileSync(path, after);
+    await writeFiles([write], writer);
     return null;
   }
   const { kind, plugin } = eslint;
+  let isWritten = false;
+  const undo = (): void => {
+    if (!isWritten) return;
+    isWritten = false;
+    if (before === null) rmSync(path, { force: true });
+    else writeWithLaterTime(path, before);
+  };
   try {
     const samples = listSamples({ path, kind }, sources);
     const old = await loadEslint(kind, texts);
     const oldRules = await describeRules(old, samples);
     // Many projects lint the configuration itself, as for the order of its imports.
     const wasClean = before !== null && (await lintText(old, path, before))?.messages.length === 0;
-    writeWithLaterTime(path, after);
-    if (wasClean) await applyLintFixes(await loadEslint(kind, texts, { fix: true }), path, after);
+    const writeAndVerify = async (): Promise<void> => {
+      writeWithLaterTime(path, after);
+      isWritten = true;
+      if (wasClean) await applyLintFixes(await loadEslint(kind, texts, { fix: true }), path, after);
 
-    const fresh = await loadEslint(kind, texts);
-    const config = (await fresh.calculateConfigForFile(PROBED_FILE)) as Linter.Config | undefined;
-    if (config && !config.rules?.[PROBED_RULE]) throw new Error(texts.init.ruleOff(PROBED_RULE));
-    const newRules = await describeRules(fresh, samples);
-    const affected = samples.find((_, index) => oldRules[index] !== newRules[index]);
-    if (affected) throw new Error(texts.init.otherRulesDiffer(relativePath(affected)));
+      const fresh = await loadEslint(kind, texts);
+      const config = (await fresh.calculateConfigForFile(PROBED_FILE)) as Linter.Config | undefined;
+      if (config && !config.rules?.[PROBED_RULE]) throw new Error(texts.init.ruleOff(PROBED_RULE));
+      const newRules = await describeRules(fresh, samples);
+      const affected = samples.find((_, index) => oldRules[index] !== newRules[index]);
+      if (affected) throw new Error(texts.init.otherRulesDiffer(relativePath(affected)));
+    };
+    // The file is restored before the signals are delivered, so that none of them keeps a rejected edit.
+    await writer.withSignalsDeferred(
+      () =>
+        writeAndVerify().catch((error: unknown) => {
+          undo();
+          throw error;
+        }),
+      undo,
+    );
     return null;
   } catch (error) {
-    if (before === null) rmSync(path, { force: true });
-    else writeWithLaterTime(path, before);
     const file = relativePath(path);
     return `${texts.init.undone(file, describeConfigError(error))} ${texts.init.byHand[kind](file, plugin, PRESET)}`;
   }
@@ -97,7 +119,7 @@ const TIME_STEP_MS = 2000;
 /** ESLint loads a configuration again only if its modification time has changed, which two quick writes do not ensure. */
 function writeWithLaterTime(path: string, text: string): void {
   const previous = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  writeFileSync(path, text);
+  replaceFile(path, text);
   const earliest = new Date(previous + TIME_STEP_MS);
   if (earliest > new Date()) utimesSync(path, earliest, earliest);
 }

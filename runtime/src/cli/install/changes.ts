@@ -1,8 +1,10 @@
 /** The files that an install writes. It takes minutes, so taking them back has to keep what the user has saved meanwhile. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { addRuntime, parseManifest, restoreDependencies, RUNTIME } from '../manifest.js';
+import { readOrNull } from '../paths.js';
+import { replaceFile } from '../replace-files.js';
 import { listsRuntime } from './manager.js';
 
 interface Change {
@@ -10,10 +12,8 @@ interface Change {
   readonly undo: () => void;
 }
 
-const readOrNull = (path: string): Buffer | null => (existsSync(path) ? readFileSync(path) : null);
-
 function restore(path: string, content: Buffer | null): void {
-  if (content) writeFileSync(path, content);
+  if (content) replaceFile(path, content);
   else rmSync(path, { force: true });
 }
 
@@ -28,11 +28,11 @@ export class Changes {
   write(path: string, content: Buffer | string, takeBack?: (text: string) => string): void {
     this.#createFolder(dirname(path));
     const before = readOrNull(path);
-    writeFileSync(path, content);
+    replaceFile(path, content);
     this.#record(path, () => {
       const now = readOrNull(path);
       if (now?.equals(Buffer.from(content))) restore(path, before);
-      else if (now && takeBack) writeFileSync(path, takeBack(now.toString()));
+      else if (now && takeBack) replaceFile(path, takeBack(now.toString()));
     });
   }
 

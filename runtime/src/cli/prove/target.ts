@@ -34,14 +34,15 @@ export interface Target {
 
 /** @throws Problem if there is no server; NoConnectionError or ReplyError if it cannot be used */
 export async function openTarget(
-  { texts, atEnd }: Pick<Call, 'texts' | 'atEnd'>,
+  { texts, atEnd, withSignalsDeferred }: Pick<Call, 'texts' | 'atEnd' | 'withSignalsDeferred'>,
   { redis, memory }: { readonly redis?: string | undefined; readonly memory?: boolean | undefined },
 ): Promise<Target> {
   const prefix = `lockproof:prove:${randomBytes(3).toString('hex')}:`;
   const gate = new ReplyGate();
   if (memory) return { ...openInMemory(gate), where: null, started: true, prefix, gate, server: null };
   const started = redis === undefined;
-  const address = readAddress(redis ?? (await startServer({ texts, atEnd })));
+  // A server that is still starting is stopped by an exit handler, which a signal's default action would skip.
+  const address = readAddress(redis ?? (await withSignalsDeferred(() => startServer({ texts, atEnd }))));
   if (!address) throw new Problem(texts.noAddress('--redis'));
   const deployment = await Deployment.open(address);
   atEnd(deployment.close);

@@ -44,6 +44,19 @@ export const catalog = {
     en: 'the process ended before the command had finished. Project code that it loaded may have exited, crashed or never resolved',
     zh: '命令尚未完成，进程就已结束。可能是加载的项目代码主动退出、崩溃或一直没有返回',
   },
+  outputFailed: message({
+    en: (cause: string) => `the output could not be written: ${cause}`,
+    zh: (cause) => `无法写入输出：${cause}`,
+  }),
+  writeFailed: message({
+    en: (file: string, cause: string) => `${file} could not be written (${cause})`,
+    zh: (file, cause) => `无法写入 ${file}（${cause}）`,
+  }),
+  nothingWritten: message({
+    en: (file: string, cause: string) =>
+      `no file was changed, because ${file} could not be written (${cause})`,
+    zh: (file, cause) => `无法写入 ${file}（${cause}），因此没有修改任何文件`,
+  }),
   extraArgument: message({
     en: (argument: string) => `unexpected argument ${argument}; --help shows the usage`,
     zh: (argument) => `多余的参数 ${argument}；用 --help 查看用法`,

@@ -2,12 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineCommand, EXIT, Problem, type Output } from '../command.js';
 import { tryOrNull } from '../errors.js';
-import { writeInto } from '../project.js';
 import { getDefaultUrl, readAddress } from '../redis/address.js';
 import { Deployment } from '../redis/deployment.js';
 import { compileGlob } from '../redis/key-pattern.js';
 import { ReplyError } from '../redis/resp.js';
 import type { Texts } from '../texts/index.js';
+import { writeOutput } from '../write-files.js';
 import type { Finding } from './finding.js';
 import { Findings } from './findings.js';
 import { toHtml } from './html.js';
@@ -41,9 +41,9 @@ export const command = defineCommand(
     const onFinding = (finding: Finding): void => {
       if (findings.add(finding)) printFinding(call, finding);
     };
-    const stopped = call.untilStopped();
     const session = new Watch(await Deployment.open(address), onFinding, [...globs.keys()]);
     call.atEnd(session.close);
+    const stopped = call.untilStopped();
     await session.start().catch((error: unknown) => {
       const isDenied = error instanceof ReplyError && /monitor/i.test(error.message);
       throw isDenied ? new Problem(texts.watch.monitorDenied(error.message)) : error;
@@ -70,7 +70,7 @@ export const command = defineCommand(
     if (terminal.json) terminal.result(toJson(result, texts));
     else printSummary(call, result);
     // Last, so that an unwritable path does not lose the result.
-    if (values.html !== undefined) writeInto(values.html, toHtml(result, texts));
+    if (values.html !== undefined) await writeOutput(values.html, toHtml(result, texts), call);
     if (findings.total > 0) return EXIT.found;
     return result.gaps.length > 0 ? EXIT.failed : EXIT.fine;
   },
