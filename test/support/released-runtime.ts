@@ -22,8 +22,9 @@ export const RELEASES = {
   receipts: '52caca5',
   hiddenReceipts: '69215ec',
   sameFormats: 'c8ce601',
-  previous: 'ceb51ba',
-  latest: '5507643',
+  older: 'ceb51ba',
+  previous: '5507643',
+  latest: 'f9355e0',
 };
 
 function readHistory(command: string, commit: string, ...args: string[]): Buffer {

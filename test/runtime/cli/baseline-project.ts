@@ -32,7 +32,7 @@ export async function record(files: Record<string, string>, ...flags: string[]) 
   };
 }
 
-const COMMITS = { '0.6.0': 'ceb51ba', '0.7.0': '5507643', 'this version': null };
+const COMMITS = { '0.6.0': 'ceb51ba', '0.7.0': '5507643', '0.8.0': 'f9355e0', 'this version': null };
 type Release = keyof typeof COMMITS;
 export const RELEASES = Object.keys(COMMITS) as Release[];
 

@@ -115,8 +115,11 @@ export const weekly = (db) => sweep('weekly', db);`,
   });
 });
 
-describe('a baseline that 0.7.0 has written without knowing a key', () => {
-  const text = readFileSync(join(import.meta.dirname, 'fixtures/baselines/5507643-keys.json'), 'utf8');
+describe.each([
+  ['0.7.0 has written without knowing a key', '5507643'],
+  ['0.8.0 has written for a key from a builder', 'f9355e0'],
+])('a baseline that %s', (_, commit) => {
+  const text = readFileSync(join(import.meta.dirname, `fixtures/baselines/${commit}-keys.json`), 'utf8');
   const recorded = JSON.parse(text) as Record<string, unknown>;
 
   test.each(Object.entries(UNREAD_KEYS))('holds for %s, whole and by file', async (name, files) => {

@@ -95,6 +95,7 @@ test.each([
   'c8ce601',
   'ceb51ba',
   '5507643',
+  'f9355e0',
   'this version',
 ])('a baseline of %s holds before and after a safe fix', async (release) => {
   const folder = createShop(
@@ -138,6 +139,7 @@ test.each([
   ['c8ce601', [], ['require-unique-token', 'no-blind-release']],
   ['ceb51ba', [], ['require-unique-token', 'no-blind-release']],
   ['5507643', [], ['require-unique-token', 'no-blind-release']],
+  ['f9355e0', [], ['require-unique-token', 'no-blind-release']],
 ])('a baseline of %s keeps covering the callers that omit a token', async (release, before, after) => {
   const folder = createShop(OPTIONAL, { 'known.json': written(`${release}-optional`) });
   const listRules = async () => [
@@ -165,7 +167,7 @@ describe("ESLint's bulk suppressions", () => {
     return { status, files: results.map(({ filePath }) => filePath.slice(cwd.length + 1)) };
   }
 
-  test.each(['52caca5', '69215ec', 'c8ce601', 'ceb51ba', '5507643'])(
+  test.each(['52caca5', '69215ec', 'c8ce601', 'ceb51ba', '5507643', 'f9355e0'])(
     'of %s accept the recorded locks of a helper, also after a safe fix, and no others',
     async (release) => {
       const folder = createShop(PLAIN, {
@@ -205,6 +207,7 @@ describe("ESLint's bulk suppressions", () => {
     ['c8ce601', { status: 1, files: ['bill.js'] }],
     ['ceb51ba', { status: 1, files: ['bill.js'] }],
     ['5507643', { status: 1, files: ['bill.js'] }],
+    ['f9355e0', { status: 1, files: ['bill.js'] }],
   ])('of %s keep covering the callers that omit a token', (release, result) => {
     const suppressions = written(`${release}-optional.eslint`);
     const folder = createShop(OPTIONAL, { ...CONFIG, ...BILL, 'eslint-suppressions.json': suppressions });
