@@ -58,6 +58,18 @@ export async function start() { if (await redis.set('dock:lock', '1', 'PX', 8000
       'errors that extend each other',
       'class A extends B {} class B extends A {} export const a = () => { throw new A(); };',
     ],
+    [
+      'classes that extend each other',
+      'class A extends B {} class B extends A {} export const a = () => new A().del(1);',
+    ],
+    [
+      'a script that is appended to',
+      "let text; text = text + 'return 1'; export const a = () => redis.eval(text, 0);",
+    ],
+    [
+      'options that spread themselves',
+      "let options; options = { ...options, EX: 1 }; export const a = () => redis.set('a', 1, options);",
+    ],
     ['functions that only an exit hook calls', EXIT_HOOK],
   ])('%s', async (_, code) => {
     const { summarize, findings } = setUp({ 'dock.js': WRONG + code });

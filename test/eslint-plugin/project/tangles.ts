@@ -64,6 +64,17 @@ ${times(size, (i) => `export class Crate${i} extends load('${i}') { ${choose(8) 
     withCrates(`${times(3, (i) => `const mix${i} = (Base: typeof Crate) => class extends Base { part${i}() {} };`)}
 export class Crate0 extends Crate {}
 ${times(size, (i) => `export class Crate${i + 1} extends mix${choose(3)}(mix${choose(3)}(Crate${choose(i + 1)})) {}`)}`),
+  'a client class made by mixins': (size, choose) => ({
+    'ship.ts': `import { Redis } from 'ioredis';
+${times(3, (i) => `const mix${i} = (Base) => class extends Base { part${i}() {} };`)}
+class Client0 extends Redis {}
+${times(size, (i) => `class Client${i + 1} extends mix${choose(3)}(Client${i}) {}`)}
+const redis = new Client1();
+export async function ship(id: string) {
+  if (!(await redis.set('dock:lock:' + id, '1', 'PX', 8000, 'NX'))) return;
+  try { await fetch(id); } finally { await redis.del('dock:lock:' + id); }
+}`,
+  }),
   'interfaces with several bases': (size, choose) =>
     withLock(
       {

@@ -17,6 +17,7 @@ import { FILE, IMPORTS, type Reach } from '../reach.js';
 import { referencesTo } from '../resolution/references.js';
 import { annotationOf, namedType } from '../types/type-annotations.js';
 import { resolve } from '../resolution/values.js';
+import { closureOf } from '../../support/groups.js';
 
 /**
  * `lookAlike` never reaches Redis, like a Map. `adapter` may, but not with a library's own methods: the project's class, a cache,
@@ -115,12 +116,10 @@ export function clientsOf(definition: Definition, reach: Reach): NonNullable<Cli
       const library = libraryOfPackage(definition.name);
       return library ? [library] : [];
     }
-    case 'instance': {
-      const { superClass } = definition.node;
-      return superClass
-        ? instantiate(valuesOf(superClass, reach), reach).flatMap((base) => clientsOf(base, reach))
+    case 'instance':
+      return definition.node.superClass
+        ? listRootBases(definition.node.superClass, reach).flatMap((base) => clientsOf(base, reach))
         : ['adapter'];
-    }
     case 'shape': {
       const { parent } = definition.node;
       return parent.type === 'TSInterfaceDeclaration' && parent.extends.length > 0 ? [] : ['adapter'];
@@ -130,6 +129,16 @@ export function clientsOf(definition: Definition, reach: Reach): NonNullable<Cli
     default:
       return ['adapter'];
   }
+}
+
+/** The bases that extend nothing in sight. A mixin's class has the bases of all its calls, so they may form cycles. */
+function listRootBases(superClass: Node, reach: Reach): Definition[] {
+  const listBases = (heritage: Node): readonly Definition[] => instantiate(valuesOf(heritage, reach), reach);
+  const findNext = ({ kind, node }: Definition): Node | null =>
+    kind === 'instance' ? node.superClass : null;
+  return closureOf([superClass], (heritage) => listBases(heritage).flatMap((base) => findNext(base) ?? []))
+    .flatMap(listBases)
+    .filter((base) => !findNext(base));
 }
 
 /** `createClient({ legacyMode: true })` and `client.legacy()` of node-redis take callbacks and positional options. */

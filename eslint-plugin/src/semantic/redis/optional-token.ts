@@ -18,6 +18,7 @@ import { conditionsAround, isEquality, splitCondition } from '../flow/reply-uses
 import { commandAt, fileOf, nodesIn, textOf } from '../sources.js';
 import { targetsOf } from '../resolution/targets.js';
 import { resolve } from '../resolution/values.js';
+import { memoize } from '../memoize.js';
 
 interface TokenBranch {
   readonly input: Input;
@@ -71,7 +72,7 @@ export function findAbsentInput(condition: Node, isTrue: boolean): Input | null 
 }
 
 /** The read of the input that a value is whenever a caller passes that input. */
-export function findPreferredRead(value: Node): Node | null {
+export const findPreferredRead: (value: Node) => Node | null = memoize<Node, Node | null>((value) => {
   const node = resolve(value);
   if (inputOf(node)) return node;
   if (node.type === 'LogicalExpression') return node.operator === '&&' ? null : findPreferredRead(node.left);
@@ -82,7 +83,7 @@ export function findPreferredRead(value: Node): Node | null {
   };
   if (isChosen(node.consequent, true)) return node.consequent;
   return isChosen(node.alternate, false) ? node.alternate : null;
-}
+}, null);
 
 /** The reads of inputs that may put a token into a value: as all of it, or as a field of its JSON. */
 export function listValueReads(value: Node): Node[] {

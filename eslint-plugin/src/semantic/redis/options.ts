@@ -1,5 +1,5 @@
 /** The options of a SET call, in the spelling of any client: positional words, an object, an array. */
-import { propertyName } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import { keywordOfCondition, SET_OPTIONS, type Spelling } from 'lockproof-engine/clients';
 import { defineScan } from 'lockproof-engine/scans';
 import type { Node, TSESTree } from '../../support/types.js';
@@ -15,6 +15,7 @@ import {
 import { nodesIn, sourceOf, textOf } from '../sources.js';
 import { resolve } from '../resolution/values.js';
 import { bindingOf, gainsElements, readsOfName } from '../syntax/variables.js';
+import { bounded } from '../budget.js';
 
 type Unit = 's' | 'ms' | 'unix';
 
@@ -143,16 +144,18 @@ function readProperty(name: string, value: Node, options: SetOptions): void {
   }
 }
 
-function readSpread(argument: Node, options: SetOptions): void {
+const readSpread = bounded((argument: Node, options: SetOptions): void => {
   const node = resolve(argument);
   const parts = node.type === 'ConditionalExpression' ? [node.consequent, node.alternate] : [node];
-  options.hidden ||= node.type !== 'ObjectExpression';
-  for (const part of parts) {
+  // After `options = { ...options, NX: true }`, the name leads back to the literal around it.
+  const isCyclic = node !== unwrap(argument) && contains(node, argument);
+  options.hidden ||= isCyclic || node.type !== 'ObjectExpression';
+  for (const part of isCyclic ? [] : parts) {
     const inner = unwrap(part);
     if (inner.type === 'ObjectExpression') readObject(argument, inner, options);
     else if (inner.type === 'LogicalExpression') readSpread(inner.right, options);
   }
-}
+});
 
 /** `{ type: 'PX', value: n }` of node-redis 5 and `{ type: TimeUnit.Milliseconds, count: n }` of GLIDE. */
 function readExpiration(node: Node, options: SetOptions): void {

@@ -5,6 +5,7 @@ import { calledOn, calleeName, propertyValue, stringValue, unwrap } from '../syn
 import { propertyName } from 'lockproof-engine/syntax';
 import { isInvocation } from '../syntax/functions.js';
 import { resolve } from '../resolution/values.js';
+import { bounded } from '../budget.js';
 
 export interface ScriptSource {
   /** The Lua text; what JavaScript fills in at run time stands as `__js_0__`, `__js_1__` … */
@@ -43,9 +44,11 @@ export function scriptOf(expression: Node, depth = 6): ScriptSource | null {
 }
 
 /** The text of a string expression, holes as identifiers; null when it is no string. */
-function textOf(expression: Node, nextHole: () => string): string | null {
+const textOf = bounded((expression: Node, nextHole: () => string): string | null => {
   const node = unwrap(expression);
-  const read = (part: Node): string | null => textOf(resolve(part), nextHole);
+  // After `text = text + line`, the name leads back to this expression.
+  const read = (part: Node): string | null =>
+    resolve(part) === node ? null : textOf(resolve(part), nextHole);
   const fill = (part: Node | null | undefined): string => (part ? (read(part) ?? nextHole()) : '');
   switch (node.type) {
     case 'TaggedTemplateExpression':
@@ -70,7 +73,7 @@ function textOf(expression: Node, nextHole: () => string): string | null {
     default:
       return stringValue(node);
   }
-}
+});
 
 /** Collects `defineCommand('name', { numberOfKeys, lua })` and `{ scripts: { name: … } }` of client options. */
 export function collectScripts(calls: readonly (CallExpression | TSESTree.NewExpression)[]): ScriptTable {
