@@ -131,7 +131,8 @@ const findWiderFiles = defineQuery('wider files', (model, from: string, own: str
   ),
 );
 
-function traceWiderKeys(from: Node, own: string): Flow[] {
+/** The places that consume a key or glob which may be one of this pattern. */
+export function traceWiderKeys(from: Node, own: string): Flow[] {
   const file = fileOf(from);
   const [model, words] = [modelOf(file), wordsOf(own)];
   const paths = [
