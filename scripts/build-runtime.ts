@@ -1,6 +1,7 @@
 /** Runs after tsc: minifies the library and bundles the CLI, so that the package has no dependencies. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
+import { createRequire } from 'node:module';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 
 const root = join(import.meta.dirname, '../runtime');
@@ -129,6 +130,8 @@ async function bundleCli(): Promise<void> {
     target: 'node20',
     minifySyntax: true,
     metafile: true,
+    // Its build for Node is CommonJS, whose `require` of built-in modules fails in this bundle.
+    alias: { yaml: join(dirname(createRequire(import.meta.url).resolve('yaml/package.json')), 'browser') },
     plugins: [externalLibrary],
   });
   writeFileSync(join(outdir, 'THIRD-PARTY-LICENSES.txt'), collectLicenses(metafile));

@@ -8,7 +8,6 @@ import { languageOf, localize } from 'eslint-plugin-lockproof/text';
 import { COMMON, EXIT, limitArguments, Problem, readArguments } from '../../runtime/src/cli/command.js';
 import { messageOf } from '../../runtime/src/cli/errors.js';
 import { showChanges } from '../../runtime/src/cli/init/edits.js';
-import { commandsOf } from '../../runtime/src/cli/init/jobs.js';
 import { chooseManager } from '../../runtime/src/cli/install/choose-manager.js';
 import { findManagerObstacle } from '../../runtime/src/cli/install/manager.js';
 import { tarballPathIn } from '../../runtime/src/cli/install/tarball.js';
@@ -17,7 +16,7 @@ import { quote } from '../../runtime/src/cli/invocation.js';
 import { findDeclaredRuntime, isPublished, listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.js';
 import { readOrEmpty, relativePath } from '../../runtime/src/cli/paths.js';
 import { PLUGIN } from '../../runtime/src/cli/plugin.js';
-import { installingAll } from '../../runtime/src/cli/project.js';
+import { installingAll, runningLockproof } from '../../runtime/src/cli/project.js';
 import { selectTexts } from '../../runtime/src/cli/run.js';
 import { exitCodeFor, STOP_SIGNALS, type StopSignal } from '../../runtime/src/cli/signals.js';
 import { Terminal } from '../../runtime/src/cli/terminal.js';
@@ -56,7 +55,7 @@ async function init(args: readonly string[]): Promise<void> {
   process.chdir(folder);
 
   // An upgrade keeps the project's preset, and must not put new findings into a baseline.
-  const setUp = `${commandsOf(folder).run} lockproof init${values.ci || !target.isUpgrade ? ' --ci' : ''}`;
+  const setUp = `${runningLockproof(folder)} init${values.ci || !target.isUpgrade ? ' --ci' : ''}`;
   // Beside an earlier build, a tarball's name depends on its content. A first install need not wait for that.
   const packed = target.workspace.flatMap(listTarballs).length > 0 ? await pack() : null;
   showPlan(target, packed, setUp, texts);

@@ -2,6 +2,7 @@
 import { REASONS } from '../fixes/reasons.js';
 import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.js';
 import type { Fix } from '../fixes/result.js';
+import installFolder from '../install-folder.cjs';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { pageOf } from '../support/page.js';
 import { escapeRegExp } from '../support/regexp.js';
@@ -9,8 +10,14 @@ import { fill, inLanguage, type Text, type TextData } from '../support/text.js';
 
 const LANGUAGES = ['en', 'zh'] as const;
 
-/** Plug'n'Play has no `node_modules/.bin` for npx to look in. `--no` keeps npx from downloading a package of that name. */
-const PROGRAM = `${process.versions.pnp ? 'yarn' : 'npx --no'} lockproof`;
+/** Plug'n'Play has no `node_modules/.bin` for npx to look in, and npx refuses a project whose `devEngines` names pnpm. */
+function findRunner(): string {
+  if (process.versions.pnp) return 'yarn';
+  // `--no` keeps npx from downloading a package of that name.
+  return /[\\/](?:\.pnpm|pnpm[\\/]store)[\\/]/.test(installFolder.path) ? 'pnpm exec' : 'npx --no';
+}
+
+export const PROGRAM = `${findRunner()} lockproof`;
 
 const BY_HAND: Text = {
   en: 'Repair by hand: {{repair}}{{decision}}',
@@ -22,7 +29,8 @@ const ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
 const NEEDS_REVIEW: Text = { en: 'the fix needs a review', zh: '这项修复需要人工确认' };
 
 const FIX = `${PROGRAM} check --fix`;
-const COMMANDS = { safe: FIX, unsafe: `${FIX} --unsafe-fixes` };
+const UNSAFE_FLAG = '--unsafe-fixes';
+const COMMANDS = { safe: FIX, unsafe: `${FIX} ${UNSAFE_FLAG}` };
 
 const inBoth = (write: (language: keyof Text) => string): Text => ({ en: write('en'), zh: write('zh') });
 
@@ -70,11 +78,12 @@ interface SplitMessage {
 
 /** Separates the advice from a message, for hosts that show it elsewhere. */
 export function splitMessage(text: string): SplitMessage {
-  const whyCommand = text.includes(COMMANDS.unsafe) ? NEEDS_REVIEW : REASONS.otherFiles;
+  const whyCommand = text.includes(`--fix ${UNSAFE_FLAG}`) ? NEEDS_REVIEW : REASONS.otherFiles;
   for (const language of LANGUAGES) {
     const decision = `(?:${fill(DECISION[language], { reason: '(?<reason>.*)' })})?`;
     const byHand = fill(BY_HAND[language], { repair: '(?<repair>[^;；]*)', decision });
-    const run = fill(RUN[language], { command: `${FIX}[^\`]*` });
+    // The message may come from another installation, which spells the program differently.
+    const run = fill(RUN[language], { command: '[^`]*lockproof check --fix[^`]*' });
     const ending = fill(ENDING[language], { advice: `(?<advice>${byHand}|${run})` });
     const {
       message,

@@ -17,14 +17,15 @@ import { distinct, getOrInsert } from '../support/groups.js';
 import type { Phrase, Texts } from '../support/text.js';
 import type { ProjectConfig } from '../workspace/config.js';
 import { attemptOr } from '../workspace/errors.js';
+import { PROGRAM } from './advice.js';
 import { quotePlace } from './bulk-suppressions.js';
 import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
 
 /** Every rule has these messages under ESLint. */
 export const RECORDED_HELPER: Texts<'baselineConflict' | 'callsRecordedHelper'> = {
   callsRecordedHelper: {
-    en: 'The baseline does not list this use of the helper in {{place}}, which has a finding: {{defect}} Run `npx --no lockproof check` for the repair. If you have only renamed this file, rename it in the baseline too.',
-    zh: '基线没有记录对 {{place}} 处辅助函数的这次使用，而它有问题：{{defect}}请运行 `npx --no lockproof check` 查看修复方法。如果只是给本文件改了名，请同时修改基线中的文件名。',
+    en: `The baseline does not list this use of the helper in {{place}}, which has a finding: {{defect}} Run \`${PROGRAM} check\` for the repair. If you have only renamed this file, rename it in the baseline too.`,
+    zh: `基线没有记录对 {{place}} 处辅助函数的这次使用，而它有问题：{{defect}}请运行 \`${PROGRAM} check\` 查看修复方法。如果只是给本文件改了名，请同时修改基线中的文件名。`,
   },
   baselineConflict: { en: '{{conflict}}.', zh: '{{conflict}}。' },
 };

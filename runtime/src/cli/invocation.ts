@@ -3,6 +3,8 @@ import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { delimiter, join } from 'node:path';
 import { packageFolder } from './installation.js';
+import { readSpec, RUNTIME } from './manifest.js';
+import { managerOf, runningLockproof } from './project.js';
 
 const SCRIPT = join(packageFolder, 'bin/lockproof.js');
 
@@ -25,10 +27,17 @@ const isInstalledIn = (modules: string): boolean =>
   existsSync(join(modules, '.bin/lockproof')) &&
   ['lockproof', 'lockproof/runtime'].some((folder) => isOurs(join(modules, folder, 'bin/lockproof.js')));
 
+function spellInstalled(folder: string): string {
+  // Yarn 1 runs a program in its package's folder, where a relative path means another file. Later ones run only what the package declares.
+  const needsNpx =
+    managerOf(folder) === 'yarn' && readSpec(join(folder, 'package.json'), RUNTIME) === undefined;
+  return needsNpx ? 'npx --no lockproof' : runningLockproof(folder);
+}
+
 function findProgram(): string {
   if (process.versions.pnp) return 'yarn lockproof';
   const moduleFolders = createRequire(join(process.cwd(), 'here.js')).resolve.paths('lockproof') ?? [];
-  if (moduleFolders.some(isInstalledIn)) return 'npx --no lockproof';
+  if (moduleFolders.some(isInstalledIn)) return spellInstalled(process.cwd());
   // A package manager adds its `.bin` folders to the PATH of this process only.
   const path = (process.env.PATH ?? '').split(delimiter).filter((folder) => !folder.includes('node_modules'));
   return path.some((folder) => isOurs(join(folder, 'lockproof'))) ? 'lockproof' : `node ${quote(SCRIPT)}`;

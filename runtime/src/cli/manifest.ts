@@ -9,9 +9,15 @@ const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] 
 const SECTIONS = ['devDependencies', ...PRODUCTION] as const;
 
 type Packages = Readonly<Record<string, string>>;
+type Tool = Readonly<Partial<Record<'name' | 'version', string>>>;
 export type Manifest = Partial<Record<(typeof SECTIONS)[number] | 'scripts', Packages>> & {
   type?: string;
   private?: boolean;
+  workspaces?: unknown[] | { packages?: unknown };
+  packageManager?: string;
+  engines?: { node?: string };
+  volta?: { node?: string };
+  devEngines?: Partial<Record<'packageManager' | 'runtime', Tool | Tool[]>>;
 };
 
 /** @throws SyntaxError */

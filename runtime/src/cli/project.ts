@@ -4,7 +4,9 @@ import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { tryOrNull } from './errors.js';
-import { ancestorsOf, findRepository, readOrEmpty } from './paths.js';
+import { readManifest } from './manifest.js';
+import { ancestorsOf, findRepository } from './paths.js';
+import { isInWorkspace, PNPM_WORKSPACE } from './workspaces.js';
 
 /**
  * Resolves a package as the project's code would.
@@ -16,16 +18,34 @@ export function findPackage(name: string, from: string = process.cwd()): string 
   return tryOrNull(() => pathToFileURL(createRequire(join(resolve(from), 'here.js')).resolve(name)).href);
 }
 
-const NPM = {
+export type ManagerName = 'bun' | 'npm' | 'pnpm' | 'yarn';
+
+interface Manager {
+  readonly name: ManagerName;
+  readonly files: readonly string[];
+  readonly add: string;
+  readonly dev: string;
+  /** The start of a command that runs an installed package's program, and never downloads one. */
+  readonly run: string;
+}
+
+const NPM: Manager = {
   name: 'npm',
   files: ['package-lock.json', 'npm-shrinkwrap.json'],
   add: 'install',
   dev: '--save-dev',
+  run: 'npx --no',
 };
-const MANAGERS = [
-  { name: 'pnpm', files: ['pnpm-lock.yaml', 'pnpm-workspace.yaml'], add: 'add', dev: '--save-dev' },
-  { name: 'yarn', files: ['yarn.lock'], add: 'add', dev: '--dev' },
-  { name: 'bun', files: ['bun.lock', 'bun.lockb'], add: 'add', dev: '--dev' },
+const MANAGERS: readonly Manager[] = [
+  {
+    name: 'pnpm',
+    files: ['pnpm-lock.yaml', PNPM_WORKSPACE],
+    add: 'add',
+    dev: '--save-dev',
+    run: 'pnpm exec',
+  },
+  { name: 'yarn', files: ['yarn.lock'], add: 'add', dev: '--dev', run: 'yarn run' },
+  { name: 'bun', files: ['bun.lock', 'bun.lockb'], add: 'add', dev: '--dev', run: 'bun run' },
   NPM,
 ];
 
@@ -33,8 +53,11 @@ const MANAGERS = [
 export const CHOSEN_MANAGER = 'LOCKPROOF_CHOSEN_MANAGER';
 
 /** The package manager that a folder names or the user has chosen, or else all whose files it has. */
-export function listManagersIn(folder: string): (typeof NPM)[] {
-  const declared = /"packageManager"\s*:\s*"(\w+)@/.exec(readOrEmpty(join(folder, 'package.json')))?.[1];
+export function listManagersIn(folder: string): Manager[] {
+  const { packageManager, devEngines } = readManifest(join(folder, 'package.json'));
+  // A list in `devEngines` allows each of its managers.
+  const [only, other] = [devEngines?.packageManager ?? []].flat();
+  const declared = /^(\w+)@/.exec(String(packageManager))?.[1] ?? (other ? undefined : only?.name);
   const present = MANAGERS.filter(({ files }) => files.some((file) => existsSync(join(folder, file))));
   const named =
     MANAGERS.find(({ name }) => name === declared) ??
@@ -42,25 +65,21 @@ export function listManagersIn(folder: string): (typeof NPM)[] {
   return named ? [named] : present;
 }
 
-const findManagerIn = (folder: string): typeof NPM | undefined => listManagersIn(folder)[0];
+const findManagerIn = (folder: string): Manager | undefined => listManagersIn(folder)[0];
 
-const detectManager = (folder: string): typeof NPM =>
+const detectManager = (folder: string): Manager =>
   ancestorsOf(folder).map(findManagerIn).find(Boolean) ?? NPM;
 
 /** The folder whose lock file covers a package, and the package manager's files there. Never a folder above the repository. */
 export function findInstallRoot(folder: string): { root: string; files: string[] } {
-  const isWorkspaceRoot = (each: string): boolean =>
-    existsSync(join(each, 'pnpm-workspace.yaml')) ||
-    readOrEmpty(join(each, 'package.json')).includes('"workspaces"');
-  const root = findManagerIn(folder)
-    ? folder
-    : (ancestorsOf(folder, findRepository(folder) ?? undefined).find(isWorkspaceRoot) ?? folder);
+  const ancestors = findManagerIn(folder) ? [] : ancestorsOf(folder, findRepository(folder) ?? undefined);
+  const root = ancestors.find((each) => isInWorkspace(folder, each)) ?? folder;
   return { root, files: detectManager(folder).files.map((file) => join(root, file)) };
 }
 
 /** The lock files that cover a package, whether they exist or not. */
 export const listLockFiles = (manifest: string): string[] =>
-  findInstallRoot(dirname(manifest)).files.filter((path) => !path.endsWith('pnpm-workspace.yaml'));
+  findInstallRoot(dirname(manifest)).files.filter((path) => !path.endsWith(PNPM_WORKSPACE));
 
 /** The files of all package managers. One may write another's: npm keeps a `yarn.lock` up to date. */
 export function listManagerFiles(manifest: string): string[] {
@@ -74,7 +93,16 @@ export function installing(packages: readonly string[]): string {
   return [name, add, dev, ...packages].join(' ');
 }
 
-export const managerOf = (folder: string): string => detectManager(folder).name;
+export const managerOf = (folder: string): ManagerName => detectManager(folder).name;
+
+/** The command that runs the `lockproof` that a project has installed. */
+export const runningLockproof = (folder: string): string => `${detectManager(folder).run} lockproof`;
 
 /** The command that installs what `package.json` lists. */
-export const installingAll = (folder: string): string => `${managerOf(folder)} install`;
+export function installingAll(folder: string): string {
+  const manager = managerOf(folder);
+  const workspace = ancestorsOf(folder).find((each) => existsSync(join(each, PNPM_WORKSPACE)));
+  // In a package that its workspace does not list, pnpm 10 would install the workspace instead.
+  const isUnlisted = manager === 'pnpm' && workspace !== undefined && !isInWorkspace(folder, workspace);
+  return `${manager} install${isUnlisted ? ' --ignore-workspace' : ''}`;
+}

@@ -48,7 +48,7 @@ test("after the README's steps every job passes, and a new racing lock fails eac
     jobs: { check: { steps: { run?: string }[] } };
   };
   const gitlab = parse(read(cwd, '.gitlab-ci.yml')) as { lockproof: { script: string[] } };
-  expect(gitlab).toMatchObject({ lint: { script: ['npx eslint .'] }, lockproof: { stage: '.post' } });
+  expect(gitlab).toMatchObject({ lint: { script: ['npx eslint .'] }, lockproof: { stage: 'lint' } });
   const commands = [github.jobs.check.steps.at(-1)?.run, gitlab.lockproof.script.at(-1)];
   const runJobs = async () => {
     const codes = [runEslint(cwd, '.').status];

@@ -2,40 +2,11 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../paths.js';
-import { findInstallRoot, installingAll, listLockFiles, managerOf } from '../project.js';
+import { findInstallRoot, runningLockproof } from '../project.js';
 import type { TextChange } from './edits.js';
-import { listIgnoredByGit } from './ignored.js';
-
-interface Commands {
-  /** Gets the package manager itself. */
-  readonly prepare: readonly string[];
-  /** Installs from the lock file. */
-  readonly frozen: string;
-  /** The start of a command that runs a package's program. */
-  readonly run: string;
-}
-
-const COMMANDS: Readonly<Record<string, Commands>> = {
-  pnpm: { prepare: ['corepack enable'], frozen: 'pnpm install --frozen-lockfile', run: 'pnpm exec' },
-  yarn: { prepare: ['corepack enable'], frozen: 'yarn install --frozen-lockfile', run: 'yarn run' },
-  bun: { prepare: ['npm install --global bun'], frozen: 'bun install --frozen-lockfile', run: 'npx --no' },
-};
-const NPM: Commands = { prepare: [], frozen: 'npm ci', run: 'npx --no' };
-
-export const commandsOf = (folder: string): Commands => COMMANDS[managerOf(folder)] ?? NPM;
-
-function listInstallCommands(folder: string): string[] {
-  const commands = commandsOf(folder);
-  // Under `package-lock=false`, a leftover lock file lacks Lockproof.
-  const lockFiles = listLockFiles(join(folder, 'package.json')).filter((path) =>
-    readOrEmpty(path).includes('lockproof'),
-  );
-  const install =
-    lockFiles.length > listIgnoredByGit(lockFiles).length ? commands.frozen : installingAll(folder);
-  // In a package of a workspace, npm skips the root's dependencies, which a shared ESLint configuration needs.
-  const skipsRoot = commands === NPM && findInstallRoot(folder).root !== folder;
-  return [...commands.prepare, skipsRoot ? `${install} --include-workspace-root` : install];
-}
+import { readPipeline, type Pipeline } from './gitlab-pipeline.js';
+import { listInstallCommands } from './job-install.js';
+import { findNodeVersion, type NodeVersion } from './job-node.js';
 
 const WORKFLOWS = '.github/workflows';
 const GITLAB = '.gitlab-ci.yml';
@@ -78,33 +49,43 @@ export function planJobs(folder: string): TextChange[] {
   const remotes = hasWorkflows || existsSync(gitlab) ? '' : readOrEmpty(join(root, '.git/config'));
   const relative = relativePath(folder, root);
   const suffix = relative.replaceAll(/[^\p{L}\p{N}]+/gu, '-') || 'root';
+  const node = findNodeVersion(folder, root);
   const job = {
     name: listCheckedFolders(root).length > 0 ? `lockproof-${suffix}` : 'lockproof',
-    install: listInstallCommands(folder),
-    check: `${commandsOf(folder).run} lockproof check`,
+    node,
+    install: listInstallCommands(folder, node),
+    check: `${runningLockproof(folder)} check`,
     folder: relative,
   };
   return [
     ...(hasWorkflows || /url = .*github/.test(remotes)
       ? planWorkflow(join(root, WORKFLOWS, `${job.name}.yml`), job)
       : []),
-    ...(existsSync(gitlab) || /url = .*gitlab/.test(remotes) ? planGitlabJob(gitlab, job) : []),
+    ...(existsSync(gitlab) || /url = .*gitlab/.test(remotes) ? planGitlabJob(root, job) : []),
   ];
 }
 
 interface Job {
   readonly name: string;
+  readonly node: NodeVersion;
   readonly install: readonly string[];
   readonly check: string;
   /** From the root of the repository; empty for the root itself. */
   readonly folder: string;
 }
 
-function planWorkflow(path: string, { install, check, folder }: Job): TextChange[] {
+/** YAML would read `22.20` as the number 22.2, and gives many signs a meaning. */
+const toScalar = (text: string): string =>
+  /^(?:\d+|\.?[a-z][\w./-]*)$/i.test(text) ? text : JSON.stringify(text);
+
+function planWorkflow(path: string, { node, install, check, folder }: Job): TextChange[] {
   if (existsSync(path)) return [];
   const defaults =
     folder && `    defaults:\n      run:\n        working-directory: ${JSON.stringify(folder)}\n`;
   const steps = [...install, `${check} --format github`].map((command) => `      - run: ${command}\n`);
+  const version = node.file
+    ? `node-version-file: ${toScalar(node.file)}`
+    : `node-version: ${toScalar(node.version)}`;
   const after = `name: ${folder ? JSON.stringify(`Lockproof (${folder})`) : 'Lockproof'}
 
 on: [push, pull_request]
@@ -119,23 +100,67 @@ ${defaults}    steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          ${version}
           package-manager-cache: false
 ${steps.join('')}`;
   return [{ path, before: null, after }];
 }
 
-function planGitlabJob(path: string, { name, install, check, folder }: Job): TextChange[] {
+/** Without rules, a job is in no merge request pipeline. The default branch has the report that GitLab compares with. */
+const MERGE_REQUEST_RULES = [
+  'rules:',
+  '  - if: $CI_PIPELINE_SOURCE == "merge_request_event"',
+  '  - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH',
+];
+
+/** A pipeline-wide value that leaves a job without the sources or the development dependencies, and the one to use instead. */
+const HARMFUL_VARIABLES = [
+  ['GIT_STRATEGY', /\b(?:none|empty)\b/, 'fetch'],
+  ['NODE_ENV', /\bproduction\b/, 'development'],
+] as const;
+
+/** The keys that place a job in an existing pipeline. */
+function fitInto({ stage, needsRules, variables }: Pipeline): string[] {
+  const overrides = HARMFUL_VARIABLES.filter(([name, harmful]) =>
+    harmful.test(JSON.stringify(variables[name] ?? '')),
+  );
+  return [
+    // A stage that does not exist would make the whole pipeline invalid.
+    ...(stage === null
+      ? [
+          '# Name one of your stages here: a pipeline whose only job is in .post does not run.',
+          'stage: .post',
+        ]
+      : [`stage: ${toScalar(stage)}`]),
+    'needs: []',
+    ...(needsRules ? MERGE_REQUEST_RULES : []),
+    // The default scripts, services and caches are meant for another image.
+    'inherit:',
+    '  default: [tags, retry, timeout, interruptible]',
+    ...(overrides.length > 0 ? ['variables:'] : []),
+    ...overrides.map(([name, , value]) => `  ${name}: ${value}`),
+  ];
+}
+
+/** Docker Hub has `lts` for `lts/*`, `jod` for `lts/jod`, and `latest` for `node`. */
+const toImage = ({ version }: NodeVersion): string =>
+  `node:${version
+    .replace(/^node$/, 'latest')
+    .replace('lts/*', 'lts')
+    .replace('lts/', '')}`;
+
+function planGitlabJob(root: string, { name, node, install, check, folder }: Job): TextChange[] {
+  const path = join(root, GITLAB);
   const before = existsSync(path) ? readOrEmpty(path) : null;
-  if (before?.split('\n').some((line) => line.startsWith(`${name}:`))) return [];
+  const pipeline = readPipeline(root, GITLAB);
+  if (pipeline.keys.includes(name)) return [];
   const report = 'gl-code-quality-report.json';
   const enter = folder ? [JSON.stringify(`cd '${folder.replaceAll("'", String.raw`'\''`)}'`)] : [];
   const script = [...enter, ...install, `${check} --gitlab ${report}`].map((line) => `    - ${line}\n`);
-  // A pipeline may list stages of its own, but always has `.post`.
-  const stage = before?.trim() ? '  stage: .post\n  needs: []\n' : '';
+  const placement = (before?.trim() ? fitInto(pipeline) : []).map((line) => `  ${line}\n`);
   const job = `${name}:
-  image: node:22
-${stage}  script:
+  image: ${toImage(node)}
+${placement.join('')}  script:
 ${script.join('')}  artifacts:
     when: always
     reports:

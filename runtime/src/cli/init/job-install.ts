@@ -1,0 +1,95 @@
+/** The commands with which a CI job installs a project, with the version of the package manager that the project uses. */
+import { join } from 'node:path';
+import { readManifest } from '../manifest.js';
+import { readOrEmpty } from '../paths.js';
+import { findInstallRoot, installingAll, listLockFiles, managerOf, type ManagerName } from '../project.js';
+import { listIgnoredByGit } from './ignored.js';
+import type { NodeVersion } from './job-node.js';
+
+interface Setup {
+  /** The commands that get the package manager itself. */
+  readonly prepare: readonly string[];
+  /** The flag that keeps an install from changing the lock file. npm has a command for that instead. */
+  readonly frozen: string | null;
+}
+
+/** @param corepack the commands that enable Corepack, which runs the version that `packageManager` names */
+type PlanSetup = (root: string, corepack: readonly string[]) => Setup;
+
+const SETUPS: Readonly<Record<ManagerName, PlanSetup>> = {
+  npm: () => ({ prepare: [], frozen: null }),
+  pnpm: (root, corepack) => ({
+    // Without `packageManager`, Corepack takes the newest pnpm, which refuses the lock files and settings of older ones.
+    prepare: readPinned(root, 'pnpm') ? corepack : [`npm install --global pnpm@${findPnpmVersion(root)}`],
+    frozen: '--frozen-lockfile',
+  }),
+  yarn(root, corepack) {
+    const major = findYarnMajor(root);
+    // Corepack's default is Yarn 1, which hands over to a release that the project has committed.
+    const isKnown = readPinned(root, 'yarn') ?? /^yarnPath:/m.test(readOrEmpty(join(root, '.yarnrc.yml')));
+    return {
+      prepare: major === 1 || isKnown ? corepack : [...corepack, `corepack install --global yarn@${major}`],
+      frozen: major === 1 ? '--frozen-lockfile' : '--immutable',
+    };
+  },
+  bun(root) {
+    const version = readPinned(root, 'bun') ?? findVersionIn(readOrEmpty(join(root, '.bun-version')));
+    return {
+      prepare: [`npm install --global bun${version ? `@${version}` : ''}`],
+      frozen: '--frozen-lockfile',
+    };
+  },
+};
+
+/** Takes only the number, because the text goes into a shell command. */
+const findVersionIn = (text: unknown): string | undefined =>
+  /\d+(?:\.\d+){0,2}(?:-[\w.]+)?/.exec(String(text))?.[0];
+
+function readPinned(root: string, name: ManagerName): string | undefined {
+  const { packageManager } = readManifest(join(root, 'package.json'));
+  return String(packageManager).startsWith(`${name}@`) ? findVersionIn(packageManager) : undefined;
+}
+
+/** By the major version of the lock file's format. Every version since 9 writes format 9, and 10 is the last that runs on Node 20. */
+const PNPM_BY_LOCK_FILE: Readonly<Partial<Record<string, string>>> = { 5: '7', 6: '8' };
+const DEFAULT_PNPM = '10';
+
+/** The version that has installed the project, or else the one that it asks for, or else one that reads its lock file. */
+function findPnpmVersion(root: string): string {
+  const installer = /packageManager"?: ?"?pnpm@(.*)/.exec(
+    readOrEmpty(join(root, 'node_modules/.modules.yaml')),
+  );
+  const { devEngines } = readManifest(join(root, 'package.json'));
+  const wanted = [devEngines?.packageManager ?? []].flat().find(({ name }) => name === 'pnpm');
+  const format = /^lockfileVersion: ['"]?(\d+)/m.exec(readOrEmpty(join(root, 'pnpm-lock.yaml')))?.[1] ?? '';
+  return findVersionIn(installer?.[1] ?? wanted?.version) ?? PNPM_BY_LOCK_FILE[format] ?? DEFAULT_PNPM;
+}
+
+/** From Yarn 2 on, a lock file names its format: 4 in Yarn 2, up to 6 in Yarn 3. */
+function findYarnMajor(root: string): number {
+  const format = Number(/^__metadata:\s+version: (\d+)/m.exec(readOrEmpty(join(root, 'yarn.lock')))?.[1]);
+  if (!format) return 1;
+  return format <= 4 ? 2 : format <= 6 ? 3 : 4;
+}
+
+/** The last line of Node that includes Corepack. */
+const LAST_WITH_COREPACK = 24;
+
+export function listInstallCommands(folder: string, node: NodeVersion): string[] {
+  const { root } = findInstallRoot(folder);
+  const hasCorepack = Number.parseInt(node.version) <= LAST_WITH_COREPACK;
+  // `--force` replaces the `yarn` that Node's images have.
+  const corepack = [...(hasCorepack ? [] : ['npm install --global --force corepack']), 'corepack enable'];
+  const { prepare, frozen } = SETUPS[managerOf(folder)](root, corepack);
+  // Under `package-lock=false`, a leftover lock file lacks Lockproof.
+  const lockFiles = listLockFiles(join(folder, 'package.json')).filter((path) =>
+    readOrEmpty(path).includes('lockproof'),
+  );
+  const isLocked = lockFiles.length > listIgnoredByGit(lockFiles).length;
+  if (frozen !== null)
+    return [...prepare, isLocked ? `${installingAll(folder)} ${frozen}` : installingAll(folder)];
+  // In a package of a workspace, npm skips the root's dependencies, which a shared ESLint configuration needs.
+  return [
+    (isLocked ? 'npm ci' : installingAll(folder)) + (root === folder ? '' : ' --include-workspace-root'),
+  ];
+}
