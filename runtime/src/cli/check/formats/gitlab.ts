@@ -1,10 +1,25 @@
 /** GitLab's Code Quality report: https://docs.gitlab.com/ci/testing/code_quality/ */
-import { relativePath } from '../../paths.js';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ancestorsOf, relativePath } from '../../paths.js';
 import type { Run } from '../run.js';
 import { createFingerprinter } from './fingerprint.js';
 
-export function toGitlab({ result, analyzer }: Run): object[] {
-  const fingerprint = createFingerprinter();
+/**
+ * The project around the working folder. A finding has only one fingerprint here, and the jobs of a repository's packages have
+ * stored theirs from the package's folder, so the repository's root cannot serve for all.
+ */
+function findProjectFolder({ model, analyzer: { setup } }: Run): string {
+  const isProject = (folder: string): boolean =>
+    ['package.json', 'go.mod', 'pom.xml', 'pyproject.toml', model.CONFIG_FILE].some((name) =>
+      existsSync(join(folder, name)),
+    );
+  return ancestorsOf(process.cwd(), setup.root).find(isProject) ?? setup.root;
+}
+
+export function toGitlab(run: Run): object[] {
+  const { result, analyzer } = run;
+  const fingerprint = createFingerprinter(findProjectFolder(run));
   return result.findings.map((finding) => ({
     description: finding.message,
     check_name: finding.rule,

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { Location, Lock } from 'eslint-plugin-lockproof/project';
 import { parseExplanation } from '../../explain/page.js';
 import { relativePath } from '../../paths.js';
+import { runningLockproof } from '../../project.js';
 import { version } from '../../installation.js';
 import { mapRepairs } from '../repairs.js';
 import {
@@ -46,7 +47,7 @@ export function toSarif(run: Run): object {
 /** The rule's page is a file of this machine, so the report carries its text instead of a link. */
 function toRule(name: string, { description, url }: Run['model']['RULES'][string]): object {
   const { why, right } = parseExplanation(readFileSync(new URL(url), 'utf8'));
-  const command = `npx --no lockproof explain ${name}`;
+  const command = `${runningLockproof(process.cwd())} explain ${name}`;
   return {
     id: `lockproof/${name}`,
     shortDescription: { text: description.en },
@@ -58,9 +59,13 @@ function toRule(name: string, { description, url }: Run['model']['RULES'][string
   };
 }
 
+/** A single brace starts a placeholder (section 3.11.5), as the hash tag in `order:{0}` would. */
+const toMessage = (text: string): object => ({ text: text.replaceAll(/[{}]/g, '$&$&') });
+
 function toResults(run: Run): object[] {
   const { model, result, texts } = run;
-  const fingerprint = createFingerprinter();
+  // Version 1 depends on the working folder. It stays, so that stored results keep matching.
+  const [v1, v2] = [createFingerprinter(process.cwd()), createFingerprinter(run.analyzer.setup.root)];
   const uses = new Map<string | null, Lock['uses']>(result.locks.map((lock) => [lock.id, lock.uses]));
   const repairs = mapRepairs(run);
   const describe = (finding: ReportedFinding): string => {
@@ -73,13 +78,13 @@ function toResults(run: Run): object[] {
     ruleId: finding.rule,
     ruleIndex: Object.keys(model.RULES).indexOf(ruleName(finding)),
     level: finding.severity,
-    message: { text: describe(finding) },
+    message: toMessage(describe(finding)),
     locations: [toLocation(finding, run)],
     relatedLocations: uses
       .get(finding.lockId)
       ?.slice(0, MAX_RELATED_LOCATIONS)
-      .map((use, id) => ({ id, message: { text: texts.check.roles[use.role] }, ...toLocation(use, run) })),
-    partialFingerprints: { 'lockproof/v1': fingerprint(finding) },
+      .map((use, id) => ({ id, message: toMessage(texts.check.roles[use.role]), ...toLocation(use, run) })),
+    partialFingerprints: { 'lockproof/v1': v1(finding), 'lockproof/v2': v2(finding) },
     properties: { fix: finding.fix?.kind },
   }));
 }
@@ -87,12 +92,12 @@ function toResults(run: Run): object[] {
 const toNotifications = (run: Run): object[] => [
   ...listIncomplete(run.result).map(({ path, message }) => ({
     level: 'warning',
-    message: { text: message },
+    message: toMessage(message),
     locations: [{ physicalLocation: { artifactLocation: toArtifact(path, run) } }],
   })),
   ...listUndecided(run.result).map((lock) => ({
     level: 'note',
-    message: { text: describeDoubt(lock, run) },
+    message: toMessage(describeDoubt(lock, run)),
     locations: lock.uses.slice(0, 1).map((use) => toLocation(use, run)),
   })),
 ];

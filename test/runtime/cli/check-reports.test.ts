@@ -1,0 +1,47 @@
+/** What code scanning and GitLab store of a report. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { check } from './lockproof.js';
+import { project, WRONG } from './project.js';
+
+interface Sarif {
+  runs: { results: { message: { text: string }; partialFingerprints: Record<string, string> }[] }[];
+}
+
+async function readFirstFinding(cwd: string) {
+  await check(cwd, '--sarif', 'out.sarif', '--gitlab', 'out.json');
+  const read = (name: string): unknown => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
+  return {
+    ...(read('out.sarif') as Sarif).runs[0]?.results[0],
+    gitlab: (read('out.json') as { fingerprint: string }[])[0]?.fingerprint,
+  };
+}
+
+/** What 0.8.0 has written for `api/src/a.js`, by its working folder. */
+const STORED = {
+  '.': '9cacacde25f355ed13df6db9796e3199',
+  api: 'ce87ddc0fd32c5e8127fb8dfcdf281f3',
+  'api/src': 'cfdbb5eb6330d9174cd3d88d09d3d197',
+};
+
+test.each([
+  ['.', STORED['.']],
+  ['api', STORED.api],
+  ['api/src', STORED.api],
+] as const)(
+  'in %s, stored fingerprints match, and one of them is the same from everywhere',
+  async (folder, gitlab) => {
+    const root = project([], { 'api/package.json': '{}', 'api/src/a.js': WRONG });
+    mkdirSync(join(root, '.git'));
+    expect(await readFirstFinding(join(root, folder))).toMatchObject({
+      gitlab,
+      partialFingerprints: { 'lockproof/v1': STORED[folder], 'lockproof/v2': STORED['.'] },
+    });
+  },
+);
+
+test("a key's hash tag is no placeholder of SARIF", async () => {
+  const code = WRONG.replace('key, work) {', "work) { const key = 'seat:{0}:lock';");
+  expect((await readFirstFinding(project([], { 'a.js': code }))).message?.text).toContain('seat:{{0}}:lock');
+});
