@@ -2,7 +2,7 @@
  * Lists what stands between a finding and a safe fix. The planner stops at an attempt's first obstacle, so each use of the key, each
  * command and the tests are also judged by themselves. What only a run of the fixed code would show stays unknown until there is a draft.
  */
-import { CHANGES } from '../../eslint-plugin/dist/fixes/changes.js';
+import { describeChange } from '../../eslint-plugin/dist/fixes/changes.js';
 import type { FixRequest } from '../../eslint-plugin/dist/fixes/index.js';
 import { matchCommand } from '../../eslint-plugin/dist/fixes/javascript/command/match/command.js';
 import { stringRef } from '../../eslint-plugin/dist/fixes/javascript/command/token-ref.js';
@@ -33,7 +33,7 @@ function printObstacle(obstacle: Obstacle): string[] {
   return [`obstacle ${reason}${printAt(at)}: ${text.en}`, `  by ${printCallers(obstacle)}`];
 }
 
-const printDoubt = ({ change, at }: Caveat): string => `doubt ${change}${printAt(at)}: ${CHANGES[change].en}`;
+const printDoubt = (caveat: Caveat): string => `doubt ${caveat.change}${printAt(caveat.at)}: ${describeChange(caveat).en}`;
 
 function printOrObstacle(print: () => string[]): string[] {
   const result = catchObstacle(print);

@@ -1,6 +1,7 @@
 /**
  * Prints each stage of planning the fixes of one line: what is known of the lock, the strategy of each attempt, its form or obstacle,
- * its edits, and the verifier's answer. Unless the fix is safe, all of its obstacles and doubts follow.
+ * its edits, each kind of edit with its premises, and the verifier's answer.
+ * Unless the fix is safe, all of its obstacles and doubts follow.
  *
  *   npm run explain-fix -- FILE:LINE [--eslint] [--brief]
  *

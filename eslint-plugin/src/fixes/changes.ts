@@ -1,10 +1,12 @@
 /** What an unsafe fix changes, or leaves to a review. */
-import type { Texts } from '../support/text.js';
+import type { Text, Texts } from '../support/text.js';
 import { COMMAND_CHANGES } from './javascript/command/match/texts.js';
 import { RENEWAL_CHANGES } from './javascript/renewal/texts.js';
 import { TEST_CHANGES } from './javascript/tests/texts.js';
+import { PREMISE_DOUBTS } from './plan/doubts.js';
 
 export const CHANGES = {
+  ...PREMISE_DOUBTS,
   ...COMMAND_CHANGES,
   ...RENEWAL_CHANGES,
   ...TEST_CHANGES,
@@ -178,10 +180,11 @@ export const CHANGES = {
     en: 'Code that could not be analysed also uses the key',
     zh: '还有无法分析的代码在使用这个键',
   },
-  writesState: {
-    en: 'A field or variable gets a value that your code does not give it when it holds no lock',
-    zh: '某个字段或变量会得到一个值，而你的代码在未持有锁时不会给它这个值',
-  },
 } satisfies Texts<string>;
 
 export type Change = keyof typeof CHANGES;
+
+export function describeChange({ change, name }: { change: Change; name?: string | null | undefined }): Text {
+  const fill = (text: string): string => text.replace('{{name}}', () => name ?? 'function');
+  return { en: fill(CHANGES[change].en), zh: fill(CHANGES[change].zh) };
+}

@@ -71,7 +71,7 @@ afterAll(() => {
 });
 
 test.each(listProjects())('%s', async (name, files, prefix, entries) => {
-  const fixed = await fixProject(files, { apply: 'unsafe' });
+  const fixed = await fixProject(files);
   const result = printResult(files, fixed);
   expect(fixed.left, result).toEqual([]);
   expect(new Set(fixed.locks.map(({ verdict }) => verdict)), result).toEqual(new Set(['pass']));

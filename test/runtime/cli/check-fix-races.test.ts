@@ -60,16 +60,15 @@ const PROGRAMS = {
   ),
   'a token in a plain object': `const state = {};${service('', 'state.token = token', 'state.token', BY_GET)}`,
   'a DEL of two keys': request(`redis.${SET}`, "redis.del(key, 'job:cache')"),
-};
-
-const WRAPPER = `
+  'a wrapper with an optional client': `
 const findClient = () => (process.env.NO_CACHE ? null : redis);
 const cache = {
   async del(key) {
     await findClient()?.del(key);
   },
 };
-export const forget = (id) => cache.del('page:' + id);${request(`findClient()?.${SET}`, 'cache.del(key)')}`;
+export const forget = (id) => cache.del('page:' + id);${request(`findClient()?.${SET}`, 'cache.del(key)')}`,
+};
 
 interface App {
   readonly redis: typeof redis;
@@ -109,13 +108,4 @@ test.each(Object.entries(PROGRAMS))('%s spares the next holder after its fix', a
   expect(await race(join(cwd, 'before.mjs'), code)).toEqual([0, 0]);
   expect(await race(join(cwd, 'eslint.mjs'), output)).toEqual([1, 0]);
   expect(await race(join(cwd, 'check.mjs'), readFileSync(path, 'utf8'))).toEqual([1, 0]);
-});
-
-test('a wrapper with an optional client spares the next holder after its unsafe fix', async () => {
-  vi.spyOn(console, 'warn').mockReturnValue();
-  const code = HEAD + WRAPPER;
-  const cwd = project(['ioredis', 'lockproof'], { 'app.mjs': code });
-  expect(await check(cwd, '--fix', '--unsafe-fixes')).toMatchObject({ code: 0 });
-  expect(await race(join(cwd, 'before.mjs'), code)).toEqual([0, 0]);
-  expect(await race(join(cwd, 'check.mjs'), readFileSync(join(cwd, 'app.mjs'), 'utf8'))).toEqual([1, 0]);
 });

@@ -14,7 +14,7 @@ test('a preview shows the required token, not the optional one of the first step
   const cwd = project([], LOCK_SERVICE);
   const added = listAdded((await check(cwd)).stdout);
   expect(added.join('\n')).toContain('token: string');
-  await check(cwd, '--fix', '--unsafe-fixes');
+  await check(cwd, '--fix');
   const fixed = readFileSync(join(cwd, 'redis-locker.ts'), 'utf8');
   for (const line of added) expect(fixed).toContain(line);
 });

@@ -21,7 +21,6 @@ import { fixerOf } from './fixers.js';
 import { rewriteAsWithLock } from './renewal/index.js';
 import { tryStrategies, type StrategyName } from './strategies.js';
 import { noteBrokenTests } from './tests/index.js';
-import { dropsStaleComment } from './text/comments.js';
 import { spreadBlocks } from './text/spread-blocks.js';
 
 /** Lazily, best first. Each candidate comes with the name of its strategy. */
@@ -43,13 +42,8 @@ function finishDraft(request: FixRequest, candidate: Candidate): Candidate {
   if (!isDraft(candidate)) return candidate;
   const firstStep = (path: string): Candidate =>
     finishDraft(request, findFirstStep(request, candidate, path));
-  const { caveats: all = [] } = candidate;
-  const unshown = all.filter(({ change }) => UNSHOWN.has(change));
-  const caveats = all.filter((one) => !unshown.includes(one));
-  return catchObstacle(() => cleanUpDraft(request.file, { ...candidate, caveats, unshown, firstStep }));
+  return catchObstacle(() => cleanUpDraft(request.file, { ...candidate, firstStep }));
 }
-
-const UNSHOWN: ReadonlySet<string> = new Set(['flagForCheck', 'newThrow', 'replacesWrapper', 'resetsState']);
 
 /** Without a move, a fix has a step if it edits only the reported file and, in one other, adds the copy of a wrapper. */
 function findFirstStep({ file }: FixRequest, draft: Draft, path: string): Candidate {
@@ -83,7 +77,7 @@ function cleanUpDraft(file: OpenFile, candidate: Draft): Candidate {
 function findDroppedComment(file: OpenFile, own: readonly DraftEdit[], draft: Draft): Span | undefined {
   const comments = file.facts().sourceCode.getAllComments();
   const dropped = own
-    .filter((edit) => !dropsStaleComment(edit))
+    .filter((edit) => !edit.dropsComments)
     .flatMap((edit) => comments.filter(({ range }) => isWithin(range, edit.range)))
     .find(
       ({ value }) => !value.startsWith('*') && !draft.edits.some(({ text }) => text.includes(value.trim())),

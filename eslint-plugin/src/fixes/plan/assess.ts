@@ -9,7 +9,7 @@ import { overlaps } from '../../support/spans.js';
 import type { Text } from '../../support/text.js';
 import type { Span } from '../../support/types.js';
 import { basename } from '../../workspace/files.js';
-import { CHANGES } from '../changes.js';
+import { describeChange } from '../changes.js';
 import { TEST_CHANGES } from '../javascript/tests/texts.js';
 import { reflow } from '../javascript/text/reflow.js';
 import { isRuntimeInProduction } from '../manifest.js';
@@ -18,12 +18,12 @@ import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';
 import { SUGGESTIONS } from '../titles.js';
 import { applyEdits, normalizeEdits } from './apply.js';
-import { Obstacle, type Caveat, type Draft } from './draft.js';
-import { verifyExtent } from './extent.js';
+import { Obstacle, type Caveat, type Draft, type DraftEdit } from './draft.js';
 import { footprintOf } from './footprint.js';
+import { doubtPremises, expects } from './kinds.js';
 import { declineIfRefuted, verifyOtherLocks } from './obligations.js';
 import { assertOwnerIsLetIn, findAddedFinding, isOfPrecaution, verifyArrivals } from './outcome.js';
-import { verifyOutputOfCallers } from './output.js';
+import { verifyOutput, verifyOutputOfCallers } from './output.js';
 import { withTestUpdates } from './test-updates.js';
 import { assertTokenIsObtainable } from './token-source.js';
 import { findUndecidedRest } from './undecided.js';
@@ -63,12 +63,13 @@ export function assessDraft(
     if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (concerned.some(({ settings }) => settings.fixes === 'suggest-only'))
     caveats.push({ change: 'suggestOnly' });
-  if (request.lock && request.lock.confidence !== 'confirmed' && !draft.onlyNarrows)
+  if (request.lock && request.lock.confidence !== 'confirmed' && !expects(draft, 'narrows'))
     caveats.push({ change: 'unconfirmed' });
   const isFaithful = caveats.every(({ change }) => change === 'addsFinding');
   const isVerified = caveats.length === 0;
-  caveats.push(...(draft.unshown ?? []));
-  const describe = ({ change, at }: Caveat): Text => withLocation(CHANGES[change], file, at);
+  const doubts = doubtPremises({ draft, lock: draft.moved?.lock ?? request.lock, caveats });
+  caveats.push(...doubts.filter((one) => !caveats.includes(one)));
+  const describe = (caveat: Caveat): Text => withLocation(describeChange(caveat), file, caveat.at);
   const [only, another] = files;
   const isLocal = only?.path === file.path && !another && !file.language && !draft.signatures?.length;
   const fix: Rewrite = {
@@ -95,7 +96,7 @@ type Home = Pick<OpenFile, 'facts' | 'path' | 'project'>;
 const readText = (file: Home, path: string): string =>
   path === file.path ? file.facts().sourceCode.text : (file.project.textOf(path) ?? '');
 
-export function applyDraft(file: Home, draft: Pick<Draft, 'edits'>): FileChange[] {
+export function applyDraft(file: Home, draft: { readonly edits: readonly DraftEdit[] }): FileChange[] {
   const changes = [...groupBy(draft.edits, ({ path = file.path }) => path)].flatMap(([path, unsorted]) => {
     const before = readText(file, path);
     const edits = normalizeEdits(unsorted.filter(({ range, text }) => before.slice(...range) !== text));
@@ -163,12 +164,12 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
   if (!own) throw new Obstacle('defectRemains');
   const fault = draft.verify?.(own);
   if (fault) throw fault;
-  const listExcesses = (): Caveat[] =>
-    request.file.language || draft.caveats?.length ? [] : verifyExtent(subject, draft, verifiers, files);
-  if (!moved && !finding) return listExcesses();
+  const listNewOutput = (): Caveat[] =>
+    request.file.language || draft.caveats?.length ? [] : verifyOutput(subject, draft, verifiers);
+  if (!moved && !finding) return listNewOutput();
 
   const admitsSharedId = !!draft.caveats?.some(({ change }) => change === 'idOfInstance');
-  const keepsToken = !!draft.onlyNarrows || draft.title === 'addNx' || admitsSharedId;
+  const [narrows, keepsToken] = [expects(draft, 'narrows'), expects(draft, 'keepsToken') || admitsSharedId];
   const isOfFinding = !moved && !!finding;
   const judgement = isOfFinding
     ? own.judgeFix(finding, { mayRevealToken: keepsToken, isExcused: (one) => isOfPrecaution(one, request) })
@@ -182,9 +183,9 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
     !!request.lock?.token.isUnique && !!at && overlaps(at, spanOf(statementOf(request.node) ?? request.node));
   const caveats: Caveat[] = [
     ...(moved && moved.lock.confidence !== 'confirmed' ? [{ change: 'unconfirmed' as const }] : []),
-    ...findUndecidedRest(subject, files, judgement).filter((rest) => !draft.onlyNarrows || isOfCheck(rest)),
-    ...(draft.onlyNarrows ? [] : verifyOtherLocks(subject, draft, verifiers, files)),
-    ...(draft.isCorrection && !draft.onlyNarrows ? [] : compareBehaviour(subject.file, draft, verifiers)),
+    ...findUndecidedRest(subject, files, judgement).filter((rest) => !narrows || isOfCheck(rest)),
+    ...(narrows ? [] : verifyOtherLocks(subject, draft, verifiers, files)),
+    ...(expects(draft, 'differs') ? [] : compareBehaviour(subject.file, draft, verifiers)),
   ];
   if (request.file.language)
     return caveats.length > 0 ? caveats : verifyOutputOfCallers(request.file, verifiers);
@@ -192,16 +193,13 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
   if (!moved) assertOwnerIsLetIn(request, own);
   caveats.push(...verifyArrivals(subject, draft, verifiers));
   assertTokenIsObtainable(subject, draft, verifiers);
-  if (caveats.length === 0) caveats.push(...listExcesses());
+  if (caveats.length === 0) caveats.push(...listNewOutput());
   if (caveats.length > 0 || draft.caveats?.length) return caveats;
   return findAddedFinding(subject, [...verifiers.changed, ...callers.map(verifiers.forCaller)]);
 }
 
 function compareBehaviour(file: OpenFile, draft: Draft, verifiers: Verifiers): Caveat[] {
-  const [shared] =
-    draft.title === 'ownToken' || draft.title === 'passToken' || draft.title === 'releaseByToken'
-      ? verifiers.changed.flatMap((verifier) => verifier.findSharedDelete() ?? [])
-      : [];
+  const [shared] = verifiers.changed.flatMap((verifier) => verifier.findSharedDelete() ?? []);
   if (shared && !file.language) throw new Obstacle('severalKeys', spanOf(shared));
   const differences = verifiers.changed.flatMap((verifier) => verifier.findDifferences());
   // A draft with a caveat means to change behaviour, but none may leave the lock in another state unannounced.

@@ -1,7 +1,8 @@
 /** What strategies hand to the planner: unverified edits, or the reason why there are none. */
 import type { FixVerifier } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
-import type { Route } from '../../project/description/sites/index.js';
+import type { Route, Site } from '../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../project/description/uses/index.js';
 import type { OpenFile } from '../../project/interfaces.js';
 import type { Text } from '../../support/text.js';
 import type { Node, Span } from '../../support/types.js';
@@ -15,13 +16,71 @@ import { SearchTooLarge, spanOf } from '../../semantic/sources.js';
 export interface DraftEdit extends Edit {
   /** Defaults to the file of the finding. */
   readonly path?: string;
-  /** True if it declares the copy of a wrapper, which has no effect until another edit calls it. */
-  readonly isCopy?: boolean;
+  /** True if the comments in its range are meant to go with it. Any other edit that drops one is a mistake. */
+  readonly dropsComments?: boolean;
 }
+
+/** What the premises of a kind of edit are asked about. */
+interface Subjects {
+  storeToken: { readonly acquires: readonly Site[] };
+  compare: { readonly acquires: readonly Site[] };
+  /** The calls that get the token. */
+  passToken: { readonly sites: readonly Site[] };
+  wrapper: {
+    readonly use: JavaScriptUse;
+    readonly isBypassed: boolean;
+    /** The functions of the project that are called in the place of a new copy. */
+    readonly reused: readonly Node[];
+    /** The classes, literals and interfaces that get a copy. */
+    readonly gaining: readonly Node[];
+  };
+  stepDown: { readonly flag: Node; readonly all: readonly Site[] };
+  flagForCheck: { readonly at: Node };
+  newThrow: { readonly at: Node };
+  resetState: { readonly at: Node };
+}
+
+type PlainKind =
+  | 'correctCall'
+  | 'declareCopy'
+  | 'mergeAcquire'
+  | 'narrow'
+  | 'other'
+  | 'preview'
+  | 'recordLoss'
+  | 'respell'
+  | 'support'
+  | 'waitForWork'
+  | 'widenTry';
+
+/** A row of `EDIT_KINDS`, with its subject. */
+export type Tag =
+  | { [Kind in keyof Subjects]: { readonly kind: Kind } & Subjects[Kind] }[keyof Subjects]
+  | { [Kind in PlainKind]: { readonly kind: Kind } }[PlainKind];
+
+/** One piece of new code may do several things, such as compare the token and log a loss. */
+export interface TaggedEdit extends DraftEdit {
+  readonly tags: readonly Tag[];
+}
+
+/** Adds kinds to those that the edits have. */
+export function tag(
+  kinds: PlainKind | Tag | readonly Tag[],
+  edits: readonly (DraftEdit | TaggedEdit)[],
+): TaggedEdit[] {
+  const tags = typeof kinds === 'string' ? [{ kind: kinds }] : [kinds].flat();
+  return edits.map((edit) => ({ ...edit, tags: [...('tags' in edit ? edit.tags : []), ...tags] }));
+}
+
+export const tagsOf = (edits: readonly TaggedEdit[]): Tag[] => [
+  ...new Set(edits.flatMap(({ tags }) => tags)),
+];
 
 export interface Caveat {
   readonly change: Change;
   readonly at?: Span | null;
+  /** Fills the `{{name}}` of its text. */
+  readonly name?: string | null | undefined;
   /** The edits that update the test which the caveat is about, and what is then left to review. */
   readonly testUpdate?: { readonly change: Change; readonly edits: readonly DraftEdit[] };
 }
@@ -48,17 +107,11 @@ export interface MovedRequest {
 export interface Draft {
   readonly title: Title;
   /** Insertions at one offset keep their order. */
-  readonly edits: readonly DraftEdit[];
-  /** Any caveat makes the fix unsafe. */
+  readonly edits: readonly TaggedEdit[];
+  /** What it changes on purpose, and what its matchers could not follow. Any caveat makes the fix unsafe. */
   readonly caveats?: readonly Caveat[];
-  /** The premises that its edits lack. They make the fix unsafe, but no other draft of the lock would do without them. */
-  readonly unshown?: readonly Caveat[];
   /** Follow-up work, which leaves the fix safe. */
   readonly notes?: readonly Caveat[];
-  /** True if the difference in behaviour is the very defect, as with a call that always threw. */
-  readonly isCorrection?: boolean;
-  /** True if the fix only keeps a command from acting where its check no longer holds. Other uses of the key do not concern it. */
-  readonly onlyNarrows?: boolean;
   /** Set if the draft stores a new token: the way to each command that expects it. A route that nothing calls has no acquires. */
   readonly tokenRoutes?: readonly Route[];
   /** Functions whose parameters change. */
@@ -74,6 +127,9 @@ export interface Draft {
   /** A further run of the fixed program, for a promise that only this draft makes. */
   readonly verify?: (verifier: FixVerifier) => Obstacle | null;
 }
+
+/** The draft of a preview language, whose edits all get one kind. */
+export type PreviewDraft = Omit<Draft, 'edits'> & { readonly edits: readonly Edit[] };
 
 export function addCaveats(draft: Draft, caveats: readonly Caveat[]): Draft {
   return { ...draft, caveats: [...(draft.caveats ?? []), ...caveats] };
@@ -91,7 +147,9 @@ export const selectFile = (
 });
 
 export const listFilesWithCopies = ({ edits }: Draft): string[] => [
-  ...new Set(edits.flatMap(({ isCopy, path }) => (isCopy && path ? path : []))),
+  ...new Set(
+    edits.flatMap(({ tags, path }) => (tags.some(({ kind }) => kind === 'declareCopy') && path ? path : [])),
+  ),
 ];
 
 /** The step that only declares the copies of wrappers. Null unless they are all in this file, since one may call or override another. */

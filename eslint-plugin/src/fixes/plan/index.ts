@@ -11,6 +11,7 @@ import { assessDraft, declineFix, type Assessment } from './assess.js';
 import { withPlanBudget } from './budget.js';
 import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
 import { assessFirstStep } from './first-step.js';
+import { expects } from './kinds.js';
 import { publishStage } from './stages.js';
 import { planTokenFirst } from './token-first.js';
 
@@ -62,9 +63,18 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   for (const [strategy, draft] of candidatesFor({ ...request, caller, fallbackCaller })) {
     if (draft instanceof Obstacle)
       publishStage('match', () => ({ strategy, reason: draft.reason, at: draft.at }));
-    else if (draft) publishStage('write', () => ({ strategy, ...draft, moved: undefined }));
+    else if (draft)
+      publishStage('write', () => ({
+        strategy,
+        ...draft,
+        moved: undefined,
+        edits: draft.edits.map(({ tags, ...edit }) => ({
+          kinds: tags.map(({ kind }) => kind).join(', '),
+          ...edit,
+        })),
+      }));
     // A rewrite may add a finding by dropping a check, which a draft that only narrows the command keeps.
-    if (hasFaithful && !(isDraft(draft) && draft.onlyNarrows)) continue;
+    if (hasFaithful && !(isDraft(draft) && expects(draft, 'narrows'))) continue;
     if (unsafe && !mayImprove(request, draft, unsafe.draft)) continue;
     const result = assess(request, draft, options);
     if (result && result !== draft)
@@ -77,7 +87,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     else if (!result || !isDraft(draft)) continue;
     else if (result.fix.kind === 'safe') return { fix: result.fix, draft };
     // A later draft that narrows the same command would keep a check that hides the loss.
-    else if (result.isVerified && draft.onlyNarrows)
+    else if (result.isVerified && expects(draft, 'narrows'))
       return hasFaithful && unsafe ? unsafe : { fix: result.fix, draft };
     else if (!hasFaithful && (result.isFaithful || !unsafe || isPreferred(request, draft, unsafe.draft))) {
       unsafe = { fix: result.fix, draft };

@@ -5,7 +5,7 @@ import type { Node } from '../../support/types.js';
 import { basename } from '../../workspace/files.js';
 
 interface StageResult {
-  readonly stage: 'describe' | 'match' | 'verify' | 'write';
+  readonly stage: 'describe' | 'match' | 'premises' | 'verify' | 'write';
   readonly result: unknown;
 }
 

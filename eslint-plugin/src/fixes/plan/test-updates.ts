@@ -1,14 +1,14 @@
 /** Adds to a verified draft the edits that keep the project's tests passing. */
 import { groupBy } from '../../support/groups.js';
 import { normalizeEdits } from './apply.js';
-import type { Draft } from './draft.js';
+import { tag, type Draft } from './draft.js';
 
 /** An update that overlaps other edits is left out, and its caveat stays. */
 export function withTestUpdates(draft: Draft): Draft {
   let { edits } = draft;
   const caveats = (draft.caveats ?? []).map(({ testUpdate, ...caveat }) => {
     if (!testUpdate) return caveat;
-    const joined = [...edits, ...testUpdate.edits];
+    const joined = [...edits, ...tag('other', testUpdate.edits)];
     if (![...groupBy(joined, ({ path }) => path).values()].every(normalizeEdits)) return caveat;
     edits = joined;
     return { ...caveat, change: testUpdate.change };

@@ -3,7 +3,7 @@ import type { Defect } from 'lockproof-engine';
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { SourceLocation } from '../../frontends/files.js';
 import type { Span } from '../../support/types.js';
-import { Obstacle, type Caveat, type Draft } from '../plan/draft.js';
+import { Obstacle, type Caveat, type PreviewDraft } from '../plan/draft.js';
 import type { Reason } from '../reasons.js';
 import type { FixContext } from '../request.js';
 import type { Edit } from '../result.js';
@@ -73,7 +73,7 @@ export interface Dialect extends Source {
   readonly visibility: (name: Syntax) => 'file' | 'project' | 'public';
   readonly createWriter: () => Writer;
   /** Fixes that change a single call instead of the token. */
-  readonly fixCall: (call: Syntax, dialect: Dialect) => Draft | null;
+  readonly fixCall: (call: Syntax, dialect: Dialect) => PreviewDraft | null;
 }
 
 export const spanOf = ({ path }: Source, node: Syntax): Span => ({ path, range: rangeOf(node) });

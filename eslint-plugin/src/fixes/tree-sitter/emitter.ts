@@ -3,7 +3,14 @@ import type { Defect } from 'lockproof-engine';
 import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt } from '../../frontends/syntax.js';
 import { weighUses } from '../plan/concerns.js';
-import { catchObstacle, isDraft, Obstacle, type Candidate, type Caveat, type Draft } from '../plan/draft.js';
+import {
+  catchObstacle,
+  Obstacle,
+  tag,
+  type Candidate,
+  type Caveat,
+  type PreviewDraft,
+} from '../plan/draft.js';
 import type { Edit } from '../result.js';
 import type { Title } from '../titles.js';
 import { carryExisting, carryInVariable, type CarrierStrategy } from './carriers.js';
@@ -43,11 +50,15 @@ export function listCandidates(dialect: Dialect): Candidate[] {
   const convert = (edit: Edit): Edit => ({ ...edit, text: edit.text.replace(/\r?\n/g, newline) });
   return [rewrites, call && catchObstacle(() => dialect.fixCall(call, dialect))]
     .flat()
-    .map((each) => (isDraft(each) ? { ...each, edits: each.edits.map(convert) } : each));
+    .map((each) =>
+      each && !(each instanceof Obstacle)
+        ? { ...each, edits: tag('preview', each.edits.map(convert)) }
+        : each,
+    );
 }
 
 /** One candidate for each carrier that applies. @throws {Obstacle} if none does */
-function listRewrites(dialect: Dialect, title: Title): Candidate[] {
+function listRewrites(dialect: Dialect, title: Title): (Obstacle | PreviewDraft | null)[] {
   // Without NX, requests overwrite each other's tokens.
   if (hasDefect(dialect, 'checkThenSet', 'setWithoutNx')) throw new Obstacle('withoutNx');
   const lock = readLock(dialect);
@@ -73,7 +84,7 @@ function rewriteLock(
   lock: LockSyntax,
   carry: CarrierStrategy,
   dialect: Dialect,
-): Omit<Draft, 'title'> | null {
+): Omit<PreviewDraft, 'title'> | null {
   const writer = dialect.createWriter();
   const plan = carry(lock, dialect, writer);
   if (!plan) return null;

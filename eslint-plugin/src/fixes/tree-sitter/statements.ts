@@ -1,7 +1,7 @@
 /** Statement edits that the fixes of single calls share. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt, CALLS, childrenOf, closest, field } from '../../frontends/syntax.js';
-import { Obstacle, type Draft } from '../plan/draft.js';
+import { Obstacle, type PreviewDraft } from '../plan/draft.js';
 import type { Edit } from '../result.js';
 import { findOperandDefinitions, targetsOf } from './bindings.js';
 import { obstacleAt, type Command, type Dialect, type LoggingWriter } from './dialect.js';
@@ -36,7 +36,11 @@ function insertReplyTest(call: Syntax, onFailure: string, { writeIf, failed }: R
   return insertAfter(statement, writeIf(failed(target.text), onFailure));
 }
 
-export function warnWhenLost(call: Syntax, { warn, finish }: LoggingWriter, syntax: ReplySyntax): Draft {
+export function warnWhenLost(
+  call: Syntax,
+  { warn, finish }: LoggingWriter,
+  syntax: ReplySyntax,
+): PreviewDraft {
   const warning = warn('"The lock was lost before its release"');
   return { title: 'reportLoss', edits: finish([insertReplyTest(call, warning, syntax)]) };
 }
@@ -47,7 +51,7 @@ const ATTEMPTS = ['try_statement', 'try_with_resources_statement'];
 const RETRIES = ['do_statement', 'for_statement', 'while_statement'];
 
 /** Makes a refused acquire throw. */
-export function throwWhenBusy(call: Syntax, statement: string, syntax: ReplySyntax): Draft {
+export function throwWhenBusy(call: Syntax, statement: string, syntax: ReplySyntax): PreviewDraft {
   // A handler would catch the exception, a `finally` would release another request's lock, and a loop may be retrying.
   if (closest(call, [...ATTEMPTS, ...RETRIES])) throw new Obstacle('whenBusy');
   const branch = statementOf(call);
@@ -59,7 +63,7 @@ export function throwWhenBusy(call: Syntax, statement: string, syntax: ReplySynt
   return { title: 'throwWhenBusy', edits: [edit], caveats: [{ change: 'stopsWhenBusy' }] };
 }
 
-export function releaseWhenHeld(call: Syntax, isHeld: string, { writeIf }: ReplySyntax): Draft | null {
+export function releaseWhenHeld(call: Syntax, isHeld: string, { writeIf }: ReplySyntax): PreviewDraft | null {
   const statement = discardingStatement(call);
   const edit = statement && replaceStatement(statement, writeIf(isHeld, statement.text));
   // The release also stops throwing when the lease has expired.

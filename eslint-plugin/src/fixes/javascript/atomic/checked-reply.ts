@@ -39,7 +39,7 @@ import {
   writesOf,
 } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
+import { decline, tag } from '../../plan/draft.js';
 import { channelOfClient } from '../command/channel.js';
 import { stringRef, type TokenRef } from '../command/token-ref.js';
 import { insertBefore, replaceRange, withParentheses } from '../text/edits.js';
@@ -85,8 +85,10 @@ export function nameValueRead(plan: TokenPlan, call: CallExpression, read: JavaS
     decline('readNotKept', read.call);
   const name = plan.names.declare(statement.parent, 'stored', 'storedLock');
   plan.edits.push(
-    insertBefore(statement, `const ${name} = ${textOf(reply)};`),
-    replaceRange(reply, withParentheses(reply), name),
+    ...tag('narrow', [
+      insertBefore(statement, `const ${name} = ${textOf(reply)};`),
+      replaceRange(reply, withParentheses(reply), name),
+    ]),
   );
   return stringRef(name, isNullable);
 }

@@ -34,6 +34,7 @@ import {
   catchObstacle,
   decline,
   Obstacle,
+  tag,
   unlessDeclined,
   type Candidate,
   type Draft,
@@ -131,7 +132,9 @@ export function* listCheckFixes(check: Check): Generator<Candidate> {
         const draft = writeCheckFix(check, value, plan, keepsRedisErrors);
         const warning = value.source === 'merged' ? [] : recordLossInPlainCheck(check.use);
         // The verifier objects to the warning if a request that never held the lock reaches the check.
-        return warning.length > 0 ? [{ ...draft, edits: [...draft.edits, ...warning] }, draft] : [draft];
+        return warning.length > 0
+          ? [{ ...draft, edits: [...draft.edits, ...tag('recordLoss', warning)] }, draft]
+          : [draft];
       });
       yield* drafts instanceof Obstacle ? [drafts] : drafts;
     }
@@ -181,7 +184,6 @@ function writeCheckFix(
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
     ...plan.finish(edits),
     caveats: listCaveats(plan, [], [changed]),
-    onlyNarrows: true,
   };
 }
 

@@ -18,6 +18,7 @@ import { statementOf } from '../../../semantic/syntax/statements.js';
 import { soleValueOf } from '../../../semantic/resolution/values.js';
 import { isReassigned, variableNamed, variablesIn } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
+import { tag } from '../../plan/draft.js';
 import { channelOfClient } from '../command/channel.js';
 import { findClientBehind } from '../command/client.js';
 import { mayConvertText } from '../command/custom-client.js';
@@ -62,7 +63,11 @@ export function readFirst(
   const name = plan.names.declare(statement.parent, 'stored', 'storedLock');
   // The check decides what a failure of Redis means.
   const fallback = inner.some(isErrorHandled) ? '.catch(() => null)' : '';
-  plan.edits.push(insertBefore(statement, `const ${name} = await ${client}.get(${textOf(key)})${fallback};`));
+  plan.edits.push(
+    ...tag('narrow', [
+      insertBefore(statement, `const ${name} = await ${client}.get(${textOf(key)})${fallback};`),
+    ]),
+  );
   // A wrapper's copy that is skipped would count as a success, so without a value it has to fail.
   return wrappers.length > 0 ? stringRef(`${name} ?? ${stringLiteral(call, '')}`) : stringRef(name, true);
 }

@@ -11,20 +11,20 @@ import { asParameter } from '../../../semantic/syntax/functions.js';
 import { nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { lazy } from '../../../support/once.js';
 import type { Node, Range } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
 import { prepend, replaceRange } from '../text/edits.js';
 import { findBinding } from './declarations.js';
 import { findNewReads } from './new-reads.js';
 import { removeKeepingLoad } from './unused-import.js';
 
 interface CleanedUp {
-  readonly edits: DraftEdit[];
+  readonly edits: TaggedEdit[];
   /** The declarations that nothing reads any more, and that cannot go. */
   readonly leftOver: readonly Node[];
 }
 
 /** @param edits those of this file */
-export function cleanUp(file: OpenFile, edits: readonly DraftEdit[]): CleanedUp {
+export function cleanUp(file: OpenFile, edits: readonly TaggedEdit[]): CleanedUp {
   const [dead, unread] = [new Set<Node>(), new Set<Node>()];
   const dropped = new Set(edits.flatMap(({ range }) => listNodesWithin(file.facts().sourceCode.ast, range)));
   const isDead = (node: Node): boolean => dropped.has(node);
@@ -48,11 +48,15 @@ export function cleanUp(file: OpenFile, edits: readonly DraftEdit[]): CleanedUp 
   const outermost = [...dead].filter(({ parent }) => !parent || !isDead(parent));
   const kept = [...unread].filter((name) => !isDead(name));
   const all = outermost.reduce(
-    (sofar, node) => reuseImport(node, sofar) ?? [...sofar, removeDeclaration(node, dead)],
+    (sofar, node) =>
+      reuseImport(node, sofar) ?? [...sofar, ...tag('support', [removeDeclaration(node, dead)])],
     [...edits],
   );
   return {
-    edits: [...all.map((edit) => makeRoom(edit, all)), ...kept.filter(asParameter).flatMap(markUnused)],
+    edits: [
+      ...all.map((edit) => makeRoom(edit, all)),
+      ...tag('support', kept.filter(asParameter).flatMap(markUnused)),
+    ],
     leftOver: kept.filter((name) => !asParameter(name)),
   };
 }
@@ -82,7 +86,7 @@ function markUnused(parameter: Node): DraftEdit[] {
 }
 
 /** If the edits add a name to an import or `require` whose own names are dead, the new one takes their place. */
-function reuseImport(declaration: Node, edits: readonly DraftEdit[]): DraftEdit[] | null {
+function reuseImport(declaration: Node, edits: readonly TaggedEdit[]): TaggedEdit[] | null {
   const list = declaration.type === 'VariableDeclaration' ? declaration.declarations[0].id : declaration;
   const items = itemsOf(list);
   const [first, last] = [items[0], items.at(-1)];
@@ -91,7 +95,9 @@ function reuseImport(declaration: Node, edits: readonly DraftEdit[]): DraftEdit[
   const isNamed = first.type === 'ImportSpecifier' || first.type === 'Property';
   const names = added.text.replaceAll(/^[\s,]+|[\s,]+$/g, '');
   return edits.map((edit) =>
-    edit === added && isNamed ? replaceRange(first, [first.range[0], last.range[1]], names) : edit,
+    edit === added && isNamed
+      ? { ...edit, ...replaceRange(first, [first.range[0], last.range[1]], names) }
+      : edit,
   );
 }
 
@@ -115,7 +121,7 @@ function removeDeclaration(node: Node, dead: ReadonlySet<Node>): DraftEdit {
 }
 
 /** A line that is inserted before or after a removed statement takes its place. */
-function makeRoom(edit: DraftEdit, all: readonly DraftEdit[]): DraftEdit {
+function makeRoom(edit: TaggedEdit, all: readonly DraftEdit[]): TaggedEdit {
   const [at, end] = edit.range;
   const removal = at === end && all.find(({ range, text }) => text === '' && range[0] < at && at < range[1]);
   if (!removal) return edit;

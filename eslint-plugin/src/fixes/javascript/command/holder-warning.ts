@@ -18,8 +18,8 @@ import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { nodesOfType, spanOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node } from '../../../support/types.js';
-import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { findOtherDeclaration } from '../signature/dependents.js';
+import { decline, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { findOtherDeclaration } from '../../../project/description/premises/dependents.js';
 import { prepend, replace } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { matchHeldFlagAt } from './match/held.js';
@@ -43,7 +43,7 @@ export function warnInHolders(release: Node, file: OpenFile, lock: FileLock): Dr
   const names = new Names();
   return {
     title: 'warnWhenLost',
-    edits: [...returned, ...holders.flatMap((holder) => warnAt(holder, names))],
+    edits: tag('recordLoss', [...returned, ...holders.flatMap((holder) => warnAt(holder, names))]),
     signatures: [spanOf(site.helper.fn)],
   };
 }

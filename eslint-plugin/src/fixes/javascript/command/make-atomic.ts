@@ -1,12 +1,14 @@
 /** Makes one release or renewal atomic: matches its form, then writes it. */
+import { isAcquire } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { textOf } from '../../../semantic/sources.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import type { Node } from '../../../support/types.js';
+import { tag, type DraftEdit, type Tag, type TaggedEdit } from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
 import { editRange, lines, prepend, replace } from '../text/edits.js';
 import { matchCommand } from './match/command.js';
 import type { OtherKeys } from './match/other-keys.js';
-import type { LockContext } from './match/plain.js';
+import type { LockContext, PlainCommand } from './match/plain.js';
 import type { TokenRef } from './token-ref.js';
 import { writeInPlace } from './write/in-place.js';
 import { writePlainCommand, writeTokenAsValue } from './write/plain.js';
@@ -18,18 +20,38 @@ export function makeAtomic(
   use: JavaScriptUse,
   token: TokenRef,
   context: LockContext,
-): DraftEdit[] {
+): TaggedEdit[] {
   const form = matchCommand(use, token, { ...context, signatures });
   publishStage('match', () => ({ use, form }));
   caveats.push(...form.doubts);
   const target = { names, use, token, removed };
+  const kind: Tag = context.read
+    ? { kind: 'narrow' }
+    : { kind: 'compare', acquires: context.all.filter(isAcquire) };
   if (form.kind === 'plain')
-    return [
-      ...(form.otherKeys ? [deleteOtherKeys(form.otherKeys, use)] : []),
-      ...writePlainCommand(form, target),
-    ];
+    return tag(
+      [kind, ...listTags(form, use, context)],
+      [...(form.otherKeys ? [deleteOtherKeys(form.otherKeys, use)] : []), ...writePlainCommand(form, target)],
+    );
   // A check in front of a batch may decide about its other commands too, so it stays.
-  return [...(use.guard?.owner ? writeTokenAsValue(use, token) : []), writeInPlace(form, target)];
+  return tag(kind, [...(use.guard?.owner ? writeTokenAsValue(use, token) : []), writeInPlace(form, target)]);
+}
+
+/** The kinds of edit that a form makes besides its comparison. */
+function listTags(form: PlainCommand, use: JavaScriptUse, { all }: LockContext): Tag[] {
+  const { sender, loss, held, refusedCallers, place } = form;
+  const [tags, at]: [Tag[], Node] = [[{ kind: 'recordLoss' }], use.call];
+  const reused = sender.kind === 'own' ? [sender.release.fn] : [];
+  const copies = sender.kind === 'copy' ? sender.family : { reused, gaining: [] };
+  const isBypassed = sender.kind !== 'own' && sender.kind !== 'copy';
+  if (use.wrappers.length > 0)
+    tags.push({ kind: 'wrapper', use, isBypassed, reused: copies.reused, gaining: copies.gaining });
+  if ((held ?? refusedCallers[0]) && 'guard' in place) tags.push({ kind: 'flagForCheck', at });
+  const failure = loss?.kind === 'inCaller' ? loss.failure : loss;
+  if (failure?.kind === 'throw' || failure?.kind === 'flag') tags.push({ kind: 'newThrow', at });
+  if (loss?.kind === 'stepDown')
+    tags.push(loss.flag ? { kind: 'stepDown', flag: loss.flag, all } : { kind: 'resetState', at });
+  return tags;
 }
 
 /**

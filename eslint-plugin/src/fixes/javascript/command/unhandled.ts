@@ -7,6 +7,7 @@ import {
   propertyName,
   rejectionHandlerOf,
 } from 'lockproof-engine/syntax';
+import { findErrorTest } from '../../../project/description/premises/handlers.js';
 import { calleeName, functionOf, isCallOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
 import {
@@ -33,6 +34,15 @@ export const mayRejectUnhandled = (call: Node): boolean => hasUnhandled(followRe
 
 /** True if an error that is thrown at this place may reach a promise that a caller drops. */
 export const mayThrowUnhandled = (place: Node): boolean => hasUnhandled(followThrow(place));
+
+/** The place at which a handler of a call's error depends on which error it is. The runtime has errors of its own. */
+export function findTestOfError(call: Node): Node | undefined {
+  for (const { kind, node } of followRejection(call)) {
+    const test = kind === 'handler' && findErrorTest(node);
+    if (test) return test;
+  }
+  return undefined;
+}
 
 function hasUnhandled(stops: Iterable<ErrorStop>): boolean {
   for (const { kind } of stops) if (kind === 'unhandled') return true;

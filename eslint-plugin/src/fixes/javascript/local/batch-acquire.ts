@@ -11,7 +11,7 @@ import { commandAt, textOf } from '../../../semantic/sources.js';
 import { asConstant, bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import { isOneKey } from '../../../semantic/strings/evaluate.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import type { Draft } from '../../plan/draft.js';
+import { tag, type Draft } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
 import { unitOfExpire } from '../command/operands.js';
 import { operandText, replace, replaceRange, withParentheses, writeCall } from '../text/edits.js';
@@ -45,11 +45,11 @@ export function mergeBatchIntoSet(expire: RedisCommand, { releases }: FileLock):
   return {
     title: 'setWithExpiry',
     caveats: refusalEndsRequest(first.reads, releases) ? [] : [{ change: 'holderStopsRenewing' }],
-    edits: [
+    edits: tag('mergeAcquire', [
       replace(declarator, `${name} = await ${set}`),
       ...first.reads.map((read) => replaceRange(read, withParentheses(read), name)),
       ...tests.flat(),
-    ],
+    ]),
   };
 }
 

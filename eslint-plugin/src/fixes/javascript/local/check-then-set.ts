@@ -23,7 +23,7 @@ import {
 import { commandAt, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import { caveatAt, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { caveatAt, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { hasSpread, identifyClient } from '../command/client.js';
 import { findAwaitingStatement } from '../command/match/reply.js';
 import { mayBeList } from '../command/operands.js';
@@ -79,13 +79,14 @@ export function mergeCheckIntoSet(
       ...(differs ? [caveatAt('behaviour', call)] : []),
       ...(acquire.isGuessed ? [caveatAt('unknownSpelling', call)] : []),
     ],
-    edits: [
-      ...names.finish().edits,
-      ...acquire.edits,
-      first === branch ? prepend(branch, lines(code, '')) : replace(first, code),
-      replace(test.node, test.isPositive ? `!${name}` : name),
-      ...[...moved, statement].map((node) => removeStatement(node)),
-    ],
+    edits: names.finish(
+      tag('mergeAcquire', [
+        ...acquire.edits,
+        first === branch ? prepend(branch, lines(code, '')) : replace(first, code),
+        replace(test.node, test.isPositive ? `!${name}` : name),
+        ...[...moved, statement].map((node) => removeStatement(node)),
+      ]),
+    ).edits,
   };
 }
 

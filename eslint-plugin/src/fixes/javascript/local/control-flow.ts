@@ -14,7 +14,7 @@ import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/syntax/statements.js';
 import { variableNamed } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
-import type { Draft } from '../../plan/draft.js';
+import { tag, type Draft } from '../../plan/draft.js';
 import { mayLackPromise } from '../command/channel.js';
 import { findAwaitingStatement } from '../command/match/reply.js';
 import {
@@ -35,7 +35,7 @@ export function removeDelete({ call, command }: LockCall): Draft | null {
   const note = '/* a 0 means that the lock was lost: it is left to its next holder */';
   return {
     title: 'keepLostLock',
-    edits: [replace(statement, statementsIn(statement.parent) ? note : `{ ${note} }`)],
+    edits: tag('recordLoss', [replace(statement, statementsIn(statement.parent) ? note : `{ ${note} }`)]),
   };
 }
 
@@ -46,7 +46,7 @@ export function throwWhenBusy({ call, command }: LockCall): Draft | null {
   const code = ifStatement(statement, `!(${textOf(statement.expression)})`, failure);
   return {
     title: 'throwWhenBusy',
-    edits: [replaceStatement(statement, code)],
+    edits: tag('other', [replaceStatement(statement, code)]),
     caveats: [{ change: 'stopsWhenBusy' }],
   };
 }
@@ -64,12 +64,12 @@ export function awaitAcquire({ call }: LockCall): Draft | null {
   )
     return null;
   const edits = holderOf(call) ? [prepend(call, 'await ')] : [prepend(call, '(await '), append(call, ')')];
-  return { title: 'awaitAcquire', edits, caveats: [{ change: 'stopsWhenBusy' }] };
+  return { title: 'awaitAcquire', edits: tag('other', edits), caveats: [{ change: 'stopsWhenBusy' }] };
 }
 
 export const awaitWork = (work: Node): Draft => ({
   title: 'awaitWork',
-  edits: [prepend(work, 'await ')],
+  edits: tag('waitForWork', [prepend(work, 'await ')]),
   caveats: [{ change: 'holdsLonger' }],
 });
 
@@ -89,7 +89,7 @@ export function acquireBeforeTry(acquire: LockCall, release: LockCall): Draft | 
   const next = source.getTokenAfter(last, { includeComments: true })?.range[0] ?? last.range[1];
   return {
     title: 'acquireFirst',
-    edits: [prepend(region, lines(moved, '')), replaceRange(first, [first.range[0], next], '')],
+    edits: tag('other', [prepend(region, lines(moved, '')), replaceRange(first, [first.range[0], next], '')]),
     caveats: [{ change: 'leavesTry' }],
   };
 }

@@ -24,7 +24,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.j
 import { mayHaveType } from '../../../semantic/types/infer.js';
 import { bindingOf, isReassigned, variablesIn } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
-import { decline, doubtsAt, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { decline, doubtsAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
 import { unitOfExpire } from '../command/operands.js';
 import { listTriesAround } from '../command/unhandled.js';
@@ -79,7 +79,11 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   const mayFail =
     mayThrowAt(ttl, acquire.call) || (isHandledApart(statement, acquire.call) && !isPositiveInteger(ttl));
   const caveats = [...set.caveats, ...doubtsAt('behaviour', mayFail ? [call] : [])];
-  return { title: 'setWithExpiry', edits: [...set.edits, removeExpire(statement, acquire.call)], caveats };
+  return {
+    title: 'setWithExpiry',
+    edits: tag('mergeAcquire', [...set.edits, removeExpire(statement, acquire.call)]),
+    caveats,
+  };
 }
 
 const isDeclaredLater = (ttl: Node, acquire: Node): boolean =>
@@ -115,7 +119,13 @@ const DEFAULT_TTL_SECONDS = 600;
 
 export function addExpiry(acquire: LockCall): Draft | null {
   const set = acquire.command?.op === 'script' ? null : setWithTtl(acquire, 's', DEFAULT_TTL_SECONDS);
-  return set && { title: 'setWithLimit', edits: set.edits, caveats: [...set.caveats, { change: 'addsTtl' }] };
+  return (
+    set && {
+      title: 'setWithLimit',
+      edits: tag('other', set.edits),
+      caveats: [...set.caveats, { change: 'addsTtl' }],
+    }
+  );
 }
 
 function setWithTtl(

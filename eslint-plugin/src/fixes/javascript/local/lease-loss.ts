@@ -12,7 +12,7 @@ import { hasNodeOfType, nodesIn, nodesOfType, spanOf, textOf } from '../../../se
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import { asConstant } from '../../../semantic/syntax/variables.js';
 import type { CallExpression } from '../../../support/types.js';
-import { decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { decline, Obstacle, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { matchHeldFlag } from '../command/match/held.js';
 import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.js';
 import { existingRef } from '../command/token-ref.js';
@@ -48,14 +48,14 @@ export function warnWhenLost(
   const [warning, condition] = [writeLossWarning(call, isHandle ? null : keyNode), held ? `${held} && ` : ''];
   if (command?.callback) {
     if (held) decline('answersCallback', call);
-    return { title: 'warnWhenLost', edits: checkReplyInCallback(names, command, warning) };
+    return { title: 'warnWhenLost', edits: tag('recordLoss', checkReplyInCallback(names, command, warning)) };
   }
   const batch = command?.queued ? findBatchReply(command) : null;
   if (!batch && !isDropped(call)) decline('replyPassedOn', call);
   const check = batch
     ? checkReply(names, batch.exec, 'replies', warning, (name) => condition + batch.writeIsZero(name))
     : checkReply(names, call, 'released', warning, (name) => condition + writeIsFailure(call, name));
-  return { title: 'warnWhenLost', edits: [...(flag?.edits ?? []), ...check] };
+  return { title: 'warnWhenLost', edits: tag('recordLoss', [...(flag?.edits ?? []), ...check]) };
 }
 
 /** Runs a statement at the start of the callback if the reply is 0. After an error there is no reply. */
@@ -77,7 +77,7 @@ function checkReplyInCallback(names: Names, { call, callback }: RedisCommand, on
 
 const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({
   title: 'stopWhenLost',
-  edits,
+  edits: tag('other', edits),
   caveats: [{ change: 'stopsWhenLost' }],
 });
 
@@ -107,7 +107,7 @@ function returnOutcome(renewal: CallExpression): Draft | null {
   );
   const { calls, escape } = callersOf(fn);
   if (!onlyRenews || hasNodeOfType(fn.body, 'ReturnStatement') || calls.length > 0 || escape) return null;
-  return { title: 'returnOutcome', edits: [insertAfter(last, `return ${outcome.name};`)] };
+  return { title: 'returnOutcome', edits: tag('recordLoss', [insertAfter(last, `return ${outcome.name};`)]) };
 }
 
 /** Such a helper cannot stop the work: its error would reach only the timer, and it sees no flag of the work. */
@@ -167,10 +167,10 @@ export function stopRenewal(
   const name = new Names().declare(statement.parent, 'renewal');
   return {
     title: 'stopRenewal',
-    edits: [
+    edits: tag('other', [
       prepend(statement, `const ${name} = `),
       ...ends.map((end) => prepend(end, lines(`clearInterval(${name});`, ''))),
-    ],
+    ]),
     caveats: [{ change: 'stopsRenewal' }],
   };
 }

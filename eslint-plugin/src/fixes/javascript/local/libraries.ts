@@ -4,7 +4,7 @@ import { calledOn } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { mayImportRuntime, RUNTIME } from '../../manifest.js';
-import type { Draft } from '../../plan/draft.js';
+import { tag, type Draft } from '../../plan/draft.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf } from '../../../semantic/syntax/variables.js';
@@ -14,7 +14,7 @@ import { Names } from '../text/names.js';
 export function renameMethod({ callee }: CallExpression, library: string): Draft | null {
   const method = callee.type === 'MemberExpression' ? callee.property : callee;
   const name = replacementMethod(library, textOf(method));
-  return name ? { title: 'presentMethod', edits: [replace(method, name)], isCorrection: true } : null;
+  return name ? { title: 'presentMethod', edits: tag('correctCall', [replace(method, name)]) } : null;
 }
 
 /** `await lock.extend(8000)` becomes `lock = await lock.extend(8000)`. */
@@ -31,7 +31,7 @@ export function keepExtendedLock(call: CallExpression): Draft | null {
     : [];
   return {
     title: 'keepNewLock',
-    edits: [...mutable, prepend(reply, `${textOf(lock)} = `)],
+    edits: tag('other', [...mutable, prepend(reply, `${textOf(lock)} = `)]),
     caveats: [{ change: 'holdsLonger' }],
   };
 }
@@ -42,8 +42,7 @@ export function hashLoggedToken(token: Node): Draft | null {
   const edit = replace(token, `${names.import(token, 'hashToken', `${RUNTIME}/events`)}(${textOf(token)})`);
   return {
     title: 'hashToken',
-    ...names.finish([edit]),
-    isCorrection: true,
+    ...names.finish(tag('correctCall', [edit])),
     caveats: mayImportRuntime(fileOf(token)) ? [] : [{ change: 'addsDependency' }],
   };
 }

@@ -12,7 +12,7 @@ import { fileOf, textOf } from '../../../semantic/sources.js';
 import { evaluateKey } from '../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { decline, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { assertDeclaredAsProvided } from '../command/client.js';
 import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
 
@@ -66,18 +66,21 @@ export function respellOptions(
   if (keys.length > 0 && keys.every((key) => key.type === 'Identifier' && /^[nep]x$/i.test(key.name)))
     return {
       title: 'otherSpelling',
-      edits: keys.map((key) =>
-        replace(key, right === 'upper' ? textOf(key).toUpperCase() : textOf(key).toLowerCase()),
+      edits: tag(
+        'respell',
+        keys.map((key) =>
+          replace(key, right === 'upper' ? textOf(key).toUpperCase() : textOf(key).toLowerCase()),
+        ),
       ),
     };
   if (hidden) return null;
   const options = writeLockOptions(call, right, ttl.unit, ttl.node);
-  return { title: 'otherSpelling', edits: [replaceArguments(call, 2, options)] };
+  return { title: 'otherSpelling', edits: tag('respell', [replaceArguments(call, 2, options)]) };
 }
 
 export const passKeysAsArray = ({ call }: RedisCommand): Draft => ({
   title: 'keysInArray',
-  edits: [replaceArguments(call, 0, `[${call.arguments.map(textOf).join(', ')}]`)],
+  edits: tag('other', [replaceArguments(call, 0, `[${call.arguments.map(textOf).join(', ')}]`)]),
   caveats: [{ change: 'deletesAllKeys' }],
 });
 
@@ -95,7 +98,7 @@ export function addNx({ command, call }: LockCall): Draft | null {
   const code = spelling === 'positional' ? stringLiteral(call, 'NX') : property ? option : `{ ${option} }`;
   return {
     title: 'addNx',
-    edits: [append(property ?? last, `, ${code}`)],
+    edits: tag('mergeAcquire', [append(property ?? last, `, ${code}`)]),
     caveats: [{ change: 'stopsWhenBusy' }],
   };
 }

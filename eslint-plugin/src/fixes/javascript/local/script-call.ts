@@ -17,7 +17,7 @@ import { listProperties } from '../../../semantic/syntax/inputs.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isScript } from '../../../workspace/languages.js';
-import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { decline, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { assertDeclaredAsProvided } from '../command/client.js';
 import { replace } from '../text/edits.js';
 import { replaceArguments } from './options.js';
@@ -28,14 +28,17 @@ export function respellScriptCall(command: RedisCommand, library: ClientLibrary)
   const { call, receiver } = command;
   assertDeclaredAsProvided(receiver);
   const { keys, args } = readOperands(command) ?? decline('scriptDialect', call);
-  // node-redis refuses a number.
-  const write = (arg: Node): string =>
-    library === 'node-redis' && hasType(arg, 'number') ? `String(${textOf(arg)})` : textOf(arg);
+  // node-redis takes only strings and buffers. A key has passed its SET, unless it is known to be a number.
+  const write = (arg: Node): string => {
+    const isText = keys.includes(arg) ? !hasType(arg, 'number') : hasType(arg, 'string', 'bytes');
+    if (library !== 'node-redis' || isText) return textOf(arg);
+    return arg.type === 'SpreadElement' ? `...[${textOf(arg)}].map(String)` : `String(${textOf(arg)})`;
+  };
   const code = SCRIPT_CALLS[library]?.(keys.map(write), args.map(write));
   if (!code) return null;
   return {
     title: 'otherSpelling',
-    edits: [...renameEvalSha(call, library), replaceArguments(call, 1, code)],
+    edits: tag('respell', [...renameEvalSha(call, library), replaceArguments(call, 1, code)]),
   };
 }
 

@@ -16,7 +16,7 @@ import type { CallExpression, FunctionNode, Node } from '../../../support/types.
 import type { DraftEdit } from '../../plan/draft.js';
 import {
   findWrapperDeclaration,
-  hasCopy,
+  findCopy,
   type WrapperDeclaration,
 } from '../command/match/wrapper-declaration.js';
 import { findDeclaringType, listDeclaredTypes } from '../command/match/wrapper-family.js';
@@ -74,6 +74,6 @@ export function writeSetIfAbsent(
   const comment = `Like \`${declaration.name.name}\`, but only if the key does not exist. Tells whether it has set the key.`;
   return {
     code: writeCall(callee, call.arguments.map(textOf)),
-    edits: hasCopy(declaration, SUFFIX) ? [] : declareCopy(declaration, name, comment, edits),
+    edits: findCopy(declaration, SUFFIX) ? [] : declareCopy(declaration, name, comment, edits),
   };
 }

@@ -3,7 +3,7 @@ import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import { resolve } from '../../../semantic/resolution/values.js';
 import type { Node } from '../../../support/types.js';
-import type { Candidate } from '../../plan/draft.js';
+import { tag, type Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { mayLackPromise } from '../command/channel.js';
@@ -33,7 +33,7 @@ export function awaitRelease(request: FixRequest): Candidate {
   if (!canAwait(request)) return null;
   return {
     title: 'awaitRelease',
-    edits: [prepend(node, 'await '), append(node, '.catch(console.warn)')],
+    edits: tag('other', [prepend(node, 'await '), append(node, '.catch(console.warn)')]),
     caveats: [{ change: 'behaviour' }],
   };
 }
@@ -50,7 +50,7 @@ export function catchRejection({ node, finding }: FixRequest): Candidate {
     : 'console.warn';
   return {
     title: 'awaitRelease',
-    edits: [append(node, `.catch(${handler})`)],
+    edits: tag('other', [append(node, `.catch(${handler})`)]),
     caveats: [{ change: 'behaviour' }],
   };
 }
@@ -70,5 +70,5 @@ export function correctUnit({ node, finding }: FixRequest): Candidate {
   const inSeconds = isScaled ? textOf(ttl.left) : `Math.ceil(${operandText(node)} / 1000)`;
   const converted = factor > 1 ? `${operandText(node)} * ${factor}` : inSeconds;
   const code = typeof amount === 'number' ? String((amount * meantMsPerUnit) / msPerUnit) : converted;
-  return { title: 'rightUnit', edits: [replace(node, code)], caveats: [{ change: 'newTtl' }] };
+  return { title: 'rightUnit', edits: tag('other', [replace(node, code)]), caveats: [{ change: 'newTtl' }] };
 }

@@ -3,14 +3,16 @@ import { contains } from 'lockproof-engine/syntax';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
 import { nextStatement, onlyStatementOf, statementOf } from '../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
-import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { namesDeclaredBy } from './work.js';
 
 export function releaseAfterCommit({ node, finding }: FixRequest): Draft | null {
   const commit = finding?.details?.counterpart;
   const edits = commit && (contains(commit, node) ? swapCalls(commit, node) : swapStatements(node, commit));
-  return edits ? { title: 'releaseAfterCommit', edits, caveats: [{ change: 'holdsLonger' }] } : null;
+  return edits
+    ? { title: 'releaseAfterCommit', edits: tag('other', edits), caveats: [{ change: 'holdsLonger' }] }
+    : null;
 }
 
 function swap(at: Node, first: Range, second: Range): DraftEdit[] {

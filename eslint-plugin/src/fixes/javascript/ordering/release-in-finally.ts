@@ -5,7 +5,7 @@ import { isPure } from '../../../semantic/effects/purity.js';
 import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { indentRange, lines, prepend, replaceRange } from '../text/edits.js';
 import { joinReleases } from './join-releases.js';
@@ -22,12 +22,12 @@ import {
 export function releaseInFinally(request: FixRequest): Draft | null {
   const edits = wrapOnlyRelease(request) ?? joinReleases(request);
   if (!edits) return null;
-  const draft: Draft = { title: 'releaseInFinally', edits };
   const release = request.finding?.details?.release;
   const block = release && statementOf(release)?.parent;
   // A `finally` shows that the lock is meant to be released after an error.
-  if (block && isFinallyBlock(block) && onlyReleases(release)) return { ...draft, isCorrection: true };
-  return { ...draft, caveats: [{ change: 'releasesOnError' }] };
+  return block && isFinallyBlock(block) && onlyReleases(release)
+    ? { title: 'releaseInFinally', edits: tag('widenTry', edits) }
+    : { title: 'releaseInFinally', edits: tag('other', edits), caveats: [{ change: 'releasesOnError' }] };
 }
 
 function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | null {

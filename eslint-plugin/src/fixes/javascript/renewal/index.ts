@@ -7,10 +7,12 @@ import {
   catchObstacle,
   decline,
   Obstacle,
+  tag,
   unlessDeclined,
   type Candidate,
   type Caveat,
   type Draft,
+  type DraftEdit,
 } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { Names } from '../text/names.js';
@@ -101,12 +103,14 @@ function addChecks({ renewal, key, acquire }: WorkSection, checks: Checks): Draf
   return writeDraft((names) => ({ edits: writeChecks(checks, lease, names) }));
 }
 
-function writeDraft(write: (names: Names) => Pick<Draft, 'caveats' | 'edits'>): Draft {
+function writeDraft(
+  write: (names: Names) => Pick<Draft, 'caveats'> & { edits: readonly DraftEdit[] },
+): Draft {
   const names = new Names();
   const { edits, caveats = [] } = write(names);
   return {
     title: 'renewLease',
-    ...names.finish(edits),
+    ...names.finish(tag('other', edits)),
     caveats: names.mayImport() ? caveats : [...caveats, { change: 'addsDependency' }],
   };
 }

@@ -9,7 +9,7 @@
 import { contains } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import type { OpenFile } from '../../../project/interfaces.js';
-import { addCaveats, type Draft } from '../../plan/draft.js';
+import { addCaveats, tag, type Draft } from '../../plan/draft.js';
 import { mayThrowUnhandled } from '../command/unhandled.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { removeNotesOfSet } from '../text/comments.js';
@@ -32,7 +32,12 @@ export function swapInLease(file: OpenFile, workSection: WorkSection, checks: Ch
     if (mayReplaceClient([acquire, release.call])) return null;
     const plan = carryInLease(section, ['renew: true', ...writeHoldLimit(workSection, acquire)]);
     const name = plan.refs.get(release)?.text ?? '';
-    plan.edits.push(...removeNotesOfSet(acquire), ...writeChecks(checks, { name, isPresentAt }, plan.names));
+    plan.edits.push(
+      ...tag('other', [
+        ...removeNotesOfSet(acquire),
+        ...writeChecks(checks, { name, isPresentAt }, plan.names),
+      ]),
+    );
     return plan;
   });
 }

@@ -16,7 +16,7 @@ import { isTypeScript } from '../../../semantic/sources.js';
 import { firstCommonStatement, statementsIn } from '../../../semantic/syntax/statements.js';
 import { readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
-import { decline, type Draft } from '../../plan/draft.js';
+import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { insertBefore, writeCall } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { findInsertionPlace, insertStatement } from './check-site.js';
@@ -39,7 +39,7 @@ export function keepLease(
   section: WorkSection,
   checks: Checks,
   names: Names,
-): Pick<Draft, 'caveats' | 'edits'> {
+): Pick<Draft, 'caveats'> & { edits: DraftEdit[] } {
   // The runtime knows of its own acquires.
   const set = section.key.keyState.acquire.library ? null : trackSet(section, names);
   const { start, end, releases } = matchExtent(section);

@@ -34,7 +34,12 @@ import { weighReason } from '../../plan/concerns.js';
 import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../plan/draft.js';
 import { isPrivate } from '../clean-up/private-members.js';
 import { findSignatureUse } from '../tests/assertions.js';
-import { findComputedCall, findOtherDeclaration, readsArguments, takesAnyCount } from './dependents.js';
+import {
+  findComputedCall,
+  findOtherDeclaration,
+  readsArguments,
+  takesAnyCount,
+} from '../../../project/description/premises/dependents.js';
 import { matching } from '../../../workspace/text-facts.js';
 
 /** A function, and the position of its token. */

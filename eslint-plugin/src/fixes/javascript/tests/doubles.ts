@@ -9,9 +9,17 @@ import {
   isOfType,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { calledOn, classOf, isCallOf, rootOf, stringValue } from '../../../semantic/syntax/ast.js';
+import {
+  calledOn,
+  classOf,
+  functionOf,
+  isCallOf,
+  rootOf,
+  stringValue,
+} from '../../../semantic/syntax/ast.js';
 import { commandName } from '../../../semantic/redis/commands.js';
 import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { referencesTo } from '../../../semantic/resolution/references.js';
 import { FILE, IMPORTS } from '../../../semantic/reach.js';
 import { moduleNameOf } from '../../../semantic/resolution/references.js';
 import { fileOf, hasNodeOfType, nodesIn, projectOf, textOf } from '../../../semantic/sources.js';
@@ -95,7 +103,8 @@ function mayBeOfClient(member: Member): boolean {
 
 /**
  * True in a double of the class that makes the call, such as `{ withLock, get, del }`. It stubs the calling method, which no client has,
- * and has nothing that the class lacks. A suite that makes or calls the real one may still give it that double as its client.
+ * and has nothing that the class lacks. A suite that makes or calls the real one, or a factory that makes it, may still give it that double
+ * as its client.
  */
 function replacesSender(suite: Suite, member: Member, call: CallExpression): boolean {
   const [owner, receiver] = [classOf(call), calledOn(call)];
@@ -109,6 +118,7 @@ function replacesSender(suite: Suite, member: Member, call: CallExpression): boo
     siblingsOf(member).every((one) => methodsNamed(owner, propertyName(one)).length > 0) &&
     select(valuesOf(receiver, IMPORTS), name, IMPORTS).every(({ node }) => !node || !isFunction(node)) &&
     !nodesNamed(suite, owner.id.name).some(isMade) &&
+    !referencesTo(owner).some((node) => invocationOf(node)?.arguments.length && functionOf(node)) &&
     !nodesNamed(suite, name).some(invocationOf)
   );
 }

@@ -19,6 +19,7 @@ import { isCompleted, listGeneratedVariables } from './generated-variable.js';
 import { hasOwnEval, sendsOwnScript, writeOwnEval } from './own-eval.js';
 import {
   constantReplyOf,
+  isListedName,
   listSpies,
   listStubUses,
   membersNamed,
@@ -103,9 +104,7 @@ function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
     ...listSpies(suite, name),
     // Beside a stand-in for another object, a stub of this name is taken to be that object's.
     ...(membersNamed(suite, name).length > 0 ? [] : listStubUses(suite, name).map(({ node }) => node)),
-    ...nodesNamed(suite, name).filter(
-      (node) => node.type === 'Literal' && node.parent.type === 'ArrayExpression',
-    ),
+    ...nodesNamed(suite, name).filter(isListedName),
   ]);
   return spy && caveatAt('testExpectsCall', spy);
 }

@@ -201,3 +201,11 @@ export function constantReplyOf(stub: Node): unknown {
     node.body.type === 'BlockStatement' && node.body.body.some(({ type }) => type !== 'ReturnStatement');
   return hasEffects ? null : result && constantReplyOf(result);
 }
+
+/** True in `['get', 'del']` and `stubs('get', 'del')`, from which a test may build its double. */
+export const isListedName = ({ type, parent }: Node): boolean =>
+  type === 'Literal' &&
+  (parent.type === 'ArrayExpression' ||
+    (parent.type === 'CallExpression' &&
+      parent.arguments.length > 1 &&
+      parent.arguments.every((one) => one.type === 'Literal')));

@@ -18,6 +18,7 @@ import { callsIn } from './frameworks.js';
 import { forwardToMember } from './new-members.js';
 import {
   callsOwnMethod,
+  isListedName,
   isMember,
   listSpies,
   nodesNamed,
@@ -38,6 +39,8 @@ export function listWrapperDoubts(
   const spies = names.flatMap((name) => listSpies(suite, name));
   const mentions = names.flatMap((name) => nodesNamed(suite, name));
   const [first] = [...spies, ...mentions];
+  const listed = mentions.find(isListedName);
+  if (listed && runs(call)) return [caveatAt('testExpectsCall', listed)];
   const declared = mentions.filter(isMember).filter((member) => implementsTypeOf(member, call));
   if (!first || !runs(call) || (spies.length + declared.length === 0 && runs(command.call))) return null;
   const replacement = findReplacement(use);

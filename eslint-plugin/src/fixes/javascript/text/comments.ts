@@ -9,16 +9,8 @@ import { startWithComments } from '../import/header.js';
 import { endOfLine } from '../import/text.js';
 import { removeLines, replaceRange } from './edits.js';
 
-const deliberate = new WeakSet<DraftEdit>();
-
-/** True for an edit that has passed `dropComments`. Any other one that drops a comment is a mistake. */
-export const dropsStaleComment = (edit: DraftEdit): boolean => deliberate.has(edit);
-
 /** Records that the comments in the edit's range are meant to go with it. */
-export function dropComments(edit: DraftEdit): DraftEdit {
-  deliberate.add(edit);
-  return edit;
-}
+export const dropComments = (edit: DraftEdit): DraftEdit => ({ ...edit, dropsComments: true });
 
 const isDirective = ({ value }: TSESTree.Comment): boolean =>
   /eslint|lockproof|@ts-|-ignore|#region/.test(value);

@@ -10,7 +10,7 @@ import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../sem
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, mayLackRandomUuid, RUNTIME } from '../../manifest.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
+import { decline, tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { specifierOf } from '../import/syntax.js';
 import { insertBefore, lines, stringLiteral } from './edits.js';
@@ -118,7 +118,7 @@ export class Names {
   }
 
   /** The imports and constants in front of a draft's other edits, and the files that import the runtime. */
-  finish(edits: readonly DraftEdit[] = []): { edits: DraftEdit[]; importsRuntime: string[] } {
+  finish(edits: readonly TaggedEdit[] = []): { edits: TaggedEdit[]; importsRuntime: string[] } {
     const imports = [...this.imports.values()].sort(
       (a, b) => Number(a.source === RUNTIME) - Number(b.source === RUNTIME),
     );
@@ -138,7 +138,7 @@ export class Names {
         ? { ...edit, text: edit.text.replace(/(\r?\n)$/, '$1$1') }
         : edit;
     return {
-      edits: [...importEdits.map(separate), ...constants, ...edits],
+      edits: [...tag('support', [...importEdits.map(separate), ...constants]), ...edits],
       importsRuntime: imports.filter(({ source }) => source.startsWith(RUNTIME)).map(pathOf),
     };
   }

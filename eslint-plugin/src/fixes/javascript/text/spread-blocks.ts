@@ -10,12 +10,12 @@ import { contains } from 'lockproof-engine/syntax';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
 import { indent, lines, replaceRange } from './edits.js';
 import { layoutOf } from './layout.js';
 
 /** @param edits those of the program's file */
-export function spreadBlocks(program: Node, edits: readonly DraftEdit[]): DraftEdit[] {
+export function spreadBlocks(program: Node, edits: readonly TaggedEdit[]): TaggedEdit[] {
   const breaking = edits.filter(({ text }) => text.includes('\n'));
   const blocks = (breaking.length > 0 ? listOneLineBlocks(program) : [])
     .filter((node) => breaking.some(({ range }) => isInside(range, node)))
@@ -32,7 +32,7 @@ export function spreadBlocks(program: Node, edits: readonly DraftEdit[]): DraftE
       replaceRange(node, gap, lines('', index < node.body.length ? indent(outer) : outer)),
     );
   });
-  return [...indented, ...breaks];
+  return [...indented, ...tag('support', breaks)];
 }
 
 const listOneLineBlocks = once((program: Node) =>

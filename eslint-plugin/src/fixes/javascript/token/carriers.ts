@@ -13,7 +13,7 @@ import { mayImportRuntime } from '../../manifest.js';
 import { decline, unlessDeclined } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
 import { isRecord } from '../command/stored-value.js';
-import { mayRejectUnhandled } from '../command/unhandled.js';
+import { findTestOfError, mayRejectUnhandled } from '../command/unhandled.js';
 import { findForeignContract } from '../signature/change.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { carryExisting } from './existing.js';
@@ -115,6 +115,7 @@ function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
     section.release.isAtomic ||
     unlessDeclined(() => identifyClient(section.acquire.command))?.certainty !== 'traced' ||
     isErrorHandled(section.acquire.call) ||
+    findTestOfError(section.acquire.call) ||
     mayReplaceClient([section.acquire.call, section.release.call]) ||
     all.some((site) => !isPaired(site) && mayBeShutdownHook(site)) ||
     listsKeys(fileOf(reported))

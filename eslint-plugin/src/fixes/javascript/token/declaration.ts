@@ -13,7 +13,7 @@ import { firstCommonStatement } from '../../../semantic/syntax/statements.js';
 import { implementationsOf } from '../../../semantic/resolution/targets.js';
 import { asConstant, bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { decline, Obstacle } from '../../plan/draft.js';
+import { decline, Obstacle, tag } from '../../plan/draft.js';
 import { existingRef } from '../command/token-ref.js';
 import { declareBefore } from '../text/edits.js';
 import { findOperand } from './move/inputs.js';
@@ -76,7 +76,7 @@ export function writeDeclaration(
     : keeps === 'value'
       ? textOf(old)
       : writeToken(plan, old, acquire.use.key, keeps === 'label' ? old : statement);
-  plan.edits.push(...declareBefore(statement, `const ${name} = ${made};`));
+  plan.edits.push(...tag('support', declareBefore(statement, `const ${name} = ${made};`)));
   plan.changesValue ||= !value || made !== textOf(value);
   return name;
 }

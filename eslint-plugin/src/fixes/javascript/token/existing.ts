@@ -28,7 +28,7 @@ import { replace } from '../text/edits.js';
 import { isNeverEmpty, joinToken, TokenPlan, writeToken } from './plan.js';
 import type { SelectedLock } from './selection.js';
 import { findSeparator } from './split-readers.js';
-import { caveatAt } from '../../plan/draft.js';
+import { caveatAt, tag } from '../../plan/draft.js';
 
 /**
  * @param owner the class, function or module whose instance serves one holder
@@ -61,7 +61,7 @@ export function carryExisting(
   const token = separator
     ? joinToken(origin, plan.names.randomToken(origin), separator)
     : writeToken(plan, origin, acquires[0].key);
-  plan.edits.push(replace(origin, token));
+  plan.edits.push(...tag('support', [replace(origin, token)]));
   return plan;
 }
 

@@ -10,7 +10,7 @@ import { isPure } from '../../../semantic/effects/purity.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf } from '../../../semantic/syntax/variables.js';
 import type { ClassNode, Node } from '../../../support/types.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
+import { decline, tag, type DraftEdit } from '../../plan/draft.js';
 import { isRecord } from '../command/stored-value.js';
 import { stringRef } from '../command/token-ref.js';
 import { insertAfter, insertBefore, lines } from '../text/edits.js';
@@ -33,7 +33,7 @@ export function carryInField(sites: readonly Site[], owner: Node, isLeader: bool
   // A value that the constructor sets does not exist yet when the slot is initialised.
   const isReady = nodesIn(value).every((node) => isInitialisedBefore(node, slot.place));
   const random = plan.names.randomToken(slot.place);
-  plan.edits.push(slot.declare(isReady ? label(random) : random));
+  plan.edits.push(...tag('support', [slot.declare(isReady ? label(random) : random)]));
   for (const { use } of sites) plan.refs.set(use, stringRef(isReady ? slot.text : label(slot.text)));
   plan.changesValue = true;
   return plan;

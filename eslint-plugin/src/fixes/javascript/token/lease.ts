@@ -12,7 +12,7 @@ import { nextStatement, statementsIn, statementStartingWith } from '../../../sem
 import { evaluateString, keyPatternOf } from '../../../semantic/strings/evaluate.js';
 import { bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import { tag, type DraftEdit } from '../../plan/draft.js';
 import { clientText } from '../command/client.js';
 import { suitsRuntime, ttlOf } from '../command/operands.js';
 import { stringRef } from '../command/token-ref.js';
@@ -110,9 +110,8 @@ export function carryInLease(
   const { call } = acquire;
   const name = bindResult(plan, { call, readers: [release.call], wanted: ['lease', 'lockLease'] });
   const args = [clientText(acquire), textOf(acquire.key), [writeTtlOption(ttlMs), ...options]];
-  plan.edits.push(
-    replaceRange(statement, call.range, writeCall(plan.names.import(call, 'tryAcquireLease'), args)),
-  );
+  const code = writeCall(plan.names.import(call, 'tryAcquireLease'), args);
+  plan.edits.push(...tag({ kind: 'compare', acquires: [] }, [replaceRange(statement, call.range, code)]));
   plan.refs.set(release, { ...stringRef(name), isLease: true });
   plan.changesValue = true;
   return plan;
@@ -161,7 +160,7 @@ export function wrapInWithLock(
   const call = `${names.import(work, 'withLock')}(${clientText(acquire)}, ${key}, { ${[writeTtlOption(ttlMs), ...options].join(', ')} }, async (${checks.length > 0 ? name : ''}) => {`;
   const isOther = `!(${error} instanceof ${names.import(work, 'LockBusyError')}) || ${error}.key !== ${/[a-z]/i.test(keyPatternOf(evaluateString(acquire.key))) ? key : `String(${key})`}`;
   const [start, end] = work.block.range;
-  plan.edits.push(
+  const edits = [
     ...[...new Set([statement, test])].map((node) => removeStatement(node)),
     insertAt(work, start + 1, lines('', indent(`return await ${call}`))),
     ...indentWithEdits(work, [start, end - 1], checks),
@@ -170,7 +169,8 @@ export function wrapInWithLock(
       [end - 1, work.range[1]],
       lines('\t});', block(`} catch (${error})`, ifStatement(work, isOther, `throw ${error};`, 1), ...busy)),
     ),
-  );
+  ];
+  plan.edits.push(...tag('other', edits));
   plan.caveats.push({ change: 'renews' });
   plan.changesValue = true;
   return plan;

@@ -22,7 +22,7 @@ import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
 import { soleValueOf } from '../../../semantic/resolution/values.js';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node, Span } from '../../../support/types.js';
-import { decline, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { decline, type Caveat, type Draft, type TaggedEdit } from '../../plan/draft.js';
 import { convertedBy } from '../command/operands.js';
 import { findSerialised, isRecord } from '../command/stored-value.js';
 import type { TokenRef } from '../command/token-ref.js';
@@ -33,7 +33,7 @@ import type { Move } from './move/match.js';
 export class TokenPlan {
   readonly names = new Names();
   readonly refs = new Map<JavaScriptUse, TokenRef>();
-  readonly edits: DraftEdit[] = [];
+  readonly edits: TaggedEdit[] = [];
   readonly caveats: Caveat[] = [];
 
   /** Functions whose parameters change. */
@@ -49,7 +49,7 @@ export class TokenPlan {
   move?: Move;
 
   /** Joins the imports, the plan's own edits and those of the commands. */
-  finish(commands: readonly DraftEdit[]): Omit<Draft, 'title'> {
+  finish(commands: readonly TaggedEdit[]): Omit<Draft, 'title'> {
     return { ...this.names.finish([...this.edits, ...commands]), signatures: this.signatures };
   }
 }

@@ -23,7 +23,7 @@ import { fileOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import { nextStatement, statementsAfter, statementsIn } from '../../../semantic/syntax/statements.js';
 import { distinct, groupBy } from '../../../support/groups.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
-import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { tag, tagsOf, type Draft, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
 import { removeWithComments } from '../text/comments.js';
 import {
   asCode,
@@ -91,18 +91,18 @@ function skipRepetitions(draft: Draft, repetitions: readonly Repetition[], names
   const all = distinct(repetitions, ({ node }) => node);
   let edits = [...draft.edits];
   for (const { node } of all.filter(isNeedless))
-    edits = [removeWithComments(node, false), ...edits.filter((edit) => !isEditOf(node, edit))];
+    edits = [...quiet(removeWithComments(node, false)), ...edits.filter((edit) => !isEditOf(node, edit))];
   const flagged = all.filter((repetition) => !isNeedless(repetition));
   for (const request of groupBy(flagged, ({ site }) => site.partners[0]?.call).values()) {
     const place = findFlagPlace(request);
     if (!place) return null;
     const flag = names.declare(place.parent ?? place, 'isReleased', 'hasReleased');
-    edits.unshift(insertBefore(place, `let ${flag} = false;`));
+    edits.unshift(...quiet(insertBefore(place, `let ${flag} = false;`)));
     for (const repetition of request)
       edits =
         repetition.kind === 'closure'
           ? guardClosure(repetition, flag, edits)
-          : [...edits, setFlag(repetition.node, flag)];
+          : [...edits, ...quiet(setFlag(repetition.node, flag))];
     const repeats = request.flatMap((repetition) => (repetition.kind === 'early' ? repetition.again : []));
     for (const again of new Set(repeats))
       edits = rewrite(again, edits, (code) => ifStatement(again, `!${flag}`, code));
@@ -196,21 +196,23 @@ function findFlagPlace(request: readonly Repetition[]): Node | null {
   return null;
 }
 
+const quiet = (...edits: DraftEdit[]): TaggedEdit[] => tag('recordLoss', edits);
+
 const setFlag = (release: Node, flag: string): DraftEdit => insertAfter(release, `${flag} = true;`);
 
 function guardClosure(
   { node, isListener, returnsCount }: Closure,
   flag: string,
-  edits: readonly DraftEdit[],
-): DraftEdit[] {
+  edits: readonly TaggedEdit[],
+): TaggedEdit[] {
   const statements = statementsIn(node.body);
   const [first = node] = statements ?? [];
   const check = ifStatement(first, flag, returnsCount ? 'return 0;' : 'return;', statements ? 0 : 1);
   const set = `${flag} = true;`;
   if (statements)
     return isListener
-      ? [insertBefore(first, lines(check, set)), ...edits]
-      : [insertBefore(first, check), setFlag(statements.at(-1) ?? first, flag), ...edits];
+      ? [...quiet(insertBefore(first, lines(check, set))), ...edits]
+      : [...quiet(insertBefore(first, check), setFlag(statements.at(-1) ?? first, flag)), ...edits];
   const write = (code: string): string[] => {
     if (isListener) return [set, `await ${code};`];
     return returnsCount
@@ -220,7 +222,7 @@ function guardClosure(
   // The verifier knows a function by its offset, which a mere insertion in front of it would change.
   const [start] = node.range;
   return [
-    ...(node.async ? [] : [replaceRange(node, [start, start + 1], `async ${textOf(node).charAt(0)}`)]),
+    ...(node.async ? [] : quiet(replaceRange(node, [start, start + 1], `async ${textOf(node).charAt(0)}`))),
     ...rewrite(node.body, edits, (code) =>
       block('', check, ...write(code.replace(/^await /, ''))).trimStart(),
     ),
@@ -235,11 +237,11 @@ function isEditOf(node: Node, { path, range }: DraftEdit): boolean {
 }
 
 /** Replaces a node and its edits by code that is built around the edited text. */
-function rewrite(node: Node, edits: readonly DraftEdit[], write: (code: string) => string): DraftEdit[] {
+function rewrite(node: Node, edits: readonly TaggedEdit[], write: (code: string) => string): TaggedEdit[] {
   const own = edits.filter((edit) => isEditOf(node, edit));
   const range = [node.range[0], Math.max(node.range[1], ...own.map((edit) => edit.range[1]))] as const;
   return [
     ...edits.filter((edit) => !own.includes(edit)),
-    replaceRange(node, range, write(asCode(editRange(node, range, own), node))),
+    ...tag(tagsOf(own), quiet(replaceRange(node, range, write(asCode(editRange(node, range, own), node))))),
   ];
 }

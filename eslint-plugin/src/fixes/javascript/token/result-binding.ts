@@ -6,7 +6,7 @@ import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
 import { statementStartingWith } from '../../../semantic/syntax/statements.js';
 import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, Variable } from '../../../support/types.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
+import { decline, tag, type DraftEdit } from '../../plan/draft.js';
 import { lines, prepend, replace, replaceRange } from '../text/edits.js';
 import type { TokenPlan } from './plan.js';
 
@@ -28,7 +28,9 @@ export function bindResult(plan: TokenPlan, { call, readers, wanted }: ResultBin
     decline('noCommonScope', call);
   const name =
     variable && wanted.includes(variable.name) ? variable.name : plan.names.declare(scope, ...wanted);
-  plan.edits.push(...(variable ? rebindFlag(variable, call, name) : hoist(reply, statement, name)));
+  plan.edits.push(
+    ...tag('support', variable ? rebindFlag(variable, call, name) : hoist(reply, statement, name)),
+  );
   return name;
 }
 

@@ -2,7 +2,7 @@
 import { isAcquire, usesAt, type Site } from '../../../project/description/sites/index.js';
 import { listPrecautions } from '../../../project/description/sites/precautions.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { tag, type Draft, type TaggedEdit } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
 import type { LockContext } from '../command/match/plain.js';
 import { asStored } from '../command/stored-value.js';
@@ -26,7 +26,10 @@ export function writePlan(
       : { all, keepsRedisErrors, isPrecaution: listPrecautions(site, lock).length > 0 };
     return writeUse(plan, site.use, sites, context);
   });
-  return plan.finish([...commands, ...removeSlot(plan.removed, commands)]);
+  const draft = plan.finish([...commands, ...tag('support', removeSlot(plan.removed, commands))]);
+  // The new value may be made anywhere on the token's way, so no single edit stores it.
+  const acquires = request ? [request.acquire] : sites.filter(isAcquire);
+  return plan.changesValue ? { ...draft, edits: tag({ kind: 'storeToken', acquires }, draft.edits) } : draft;
 }
 
 /** The helper's other callers do not move. So its errors stay, and a renewal can neither end their work nor change its result. */
@@ -40,7 +43,7 @@ function writeUse(
   use: JavaScriptUse,
   sites: readonly Site[],
   context: LockContext,
-): DraftEdit[] {
+): TaggedEdit[] {
   const ref = plan.refs.get(use);
   if (!ref) return [];
   const token = use.role === 'acquire' ? ref : asStored(ref, usesAt(sites));
@@ -54,8 +57,8 @@ function writeUse(
   const isApart =
     use.role === 'release' && sites.every((site) => !isAcquire(site) || site.use.path !== use.path);
   return [
-    ...writeTokenAsValue(use, token),
-    ...(isApart && !context.isPrecaution ? checkScriptReply(plan.names, use, token) : []),
+    ...tag({ kind: 'passToken', sites: [] }, writeTokenAsValue(use, token)),
+    ...tag('recordLoss', isApart && !context.isPrecaution ? checkScriptReply(plan.names, use, token) : []),
   ];
 }
 

@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { methodOf } from '../../../frontends/go/commands.js';
 import { resultsOf, type GoFile } from '../../../frontends/go/file.js';
 import { argumentsOf, closest, contains, field } from '../../../frontends/syntax.js';
-import { Obstacle, type Draft } from '../../plan/draft.js';
+import { Obstacle, type PreviewDraft } from '../../plan/draft.js';
 import { findOperandDefinitions, findReferences, freeName } from '../bindings.js';
 import { removeDeadVariables } from '../dead-code.js';
 import { obstacleAt, type Dialect } from '../dialect.js';
@@ -22,9 +22,9 @@ import { findCallerWithDeadline } from './deadlines.js';
 import { logPackage } from './templates.js';
 import { contextOf, createGoWriter, type GoWriter } from './writer.js';
 
-export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): Draft | null {
+export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): PreviewDraft | null {
   const writer = createGoWriter(dialect, file);
-  const finish = (draft: Draft | null): Draft | null =>
+  const finish = (draft: PreviewDraft | null): PreviewDraft | null =>
     draft && { ...draft, edits: writer.finish(removeDeadVariables(draft.edits, dialect)) };
   switch (dialect.finding.defect) {
     case 'cancellableRelease':
@@ -43,7 +43,12 @@ export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): Draft |
   }
 }
 
-function detachContext(call: Syntax, dialect: Dialect, file: GoFile, { detach }: GoWriter): Draft | null {
+function detachContext(
+  call: Syntax,
+  dialect: Dialect,
+  file: GoFile,
+  { detach }: GoWriter,
+): PreviewDraft | null {
   // A plain DEL would now be sent just after a timeout, when another request is most likely to hold the lock.
   const isBlind = dialect.lock.releases.some(({ compares, command }) => !compares && command?.op === 'del');
   if (isBlind) throw obstacleAt(dialect, 'blindRelease', call);
@@ -53,7 +58,7 @@ function detachContext(call: Syntax, dialect: Dialect, file: GoFile, { detach }:
   return context && { title: 'openContext', edits: [replace(context, detach(context))] };
 }
 
-function mergeExpiry(call: Syntax, dialect: Dialect): Draft | null {
+function mergeExpiry(call: Syntax, dialect: Dialect): PreviewDraft | null {
   const zero = argumentsOf(call).at(-1);
   if (methodName(call) !== 'SetNX' || zero?.text !== '0') return null;
   const { expire, edit } = removeLateExpire(call, dialect);
@@ -93,7 +98,7 @@ function testRelease(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWri
   return results === 'error' || library === 'redislock' ? `err := ${call.text}; err != nil` : null;
 }
 
-function logLoss(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWriter): Draft | null {
+function logLoss(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWriter): PreviewDraft | null {
   const statement = discardingStatement(call);
   const test = statement && testRelease(call, dialect, file, writer);
   if (!statement || !test) return null;
@@ -112,7 +117,7 @@ function logLoss(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWriter)
 }
 
 /** Where the script's error is handled, a lost lock becomes such an error. */
-function returnLoss(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWriter): Draft | null {
+function returnLoss(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWriter): PreviewDraft | null {
   const statement = statementOf(call);
   const count = countReply(call, dialect, file, writer);
   const header = field(statement, 'initializer');

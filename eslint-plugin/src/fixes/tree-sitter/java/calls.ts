@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { clientOf } from '../../../frontends/java/commands.js';
 import { argumentsOf, callAt, closest, field } from '../../../frontends/syntax.js';
-import { Obstacle, type Caveat, type Draft } from '../../plan/draft.js';
+import { Obstacle, type Caveat, type PreviewDraft } from '../../plan/draft.js';
 import type { Dialect } from '../dialect.js';
 import { appendItem, indentUnit, replace } from '../edits.js';
 import { discardingStatement, inSameFunction, methodName } from '../nodes.js';
@@ -18,7 +18,7 @@ import {
 import { libraryOf, typeOfExpression } from './types.js';
 import { createJavaWriter, type JavaWriter } from './writer.js';
 
-export function fixJavaCall(call: Syntax, dialect: Dialect): Draft | null {
+export function fixJavaCall(call: Syntax, dialect: Dialect): PreviewDraft | null {
   const writer = createJavaWriter(dialect);
   const receiver = field(call, 'object');
   const isRedisson = receiver !== null && typeOfExpression(receiver) === 'RLock';
@@ -61,7 +61,7 @@ function testFailure(call: Syntax, reply: string, isRedisson: boolean): string {
 }
 
 /** `unlock()` works only on the thread that acquired, so both calls must be in one method and outside any lambda. */
-function replaceForceUnlock(call: Syntax, dialect: Dialect): Draft | null {
+function replaceForceUnlock(call: Syntax, dialect: Dialect): PreviewDraft | null {
   const { root, lock } = dialect;
   const name = field(call, 'name');
   const acquire = lock.acquire && callAt(root, lock.acquire.call);
@@ -75,7 +75,7 @@ function replaceForceUnlock(call: Syntax, dialect: Dialect): Draft | null {
   };
 }
 
-function addExpiry(call: Syntax, dialect: Dialect, writer: JavaWriter): Draft | null {
+function addExpiry(call: Syntax, dialect: Dialect, writer: JavaWriter): PreviewDraft | null {
   const command = dialect.commandOf(call);
   const isPlain = command?.args.length === 1 && methodName(call) === 'setIfAbsent';
   if (!isPlain || libraryOf(command.client) !== 'spring') return null;

@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { valuesOf } from '../../../frontends/python/replies.js';
 import { argumentsOf, field } from '../../../frontends/syntax.js';
-import { Obstacle, type Caveat, type Draft } from '../../plan/draft.js';
+import { Obstacle, type Caveat, type PreviewDraft } from '../../plan/draft.js';
 import type { Edit } from '../../result.js';
 import type { Dialect } from '../dialect.js';
 import { appendItem, indentUnit, insertAt, replace } from '../edits.js';
@@ -20,7 +20,7 @@ import { awaitPrefix, createPythonWriter } from './writer.js';
 
 const TTL_LIMIT_SECONDS = 600;
 
-export function fixPythonCall(call: Syntax, dialect: Dialect): Draft | null {
+export function fixPythonCall(call: Syntax, dialect: Dialect): PreviewDraft | null {
   const syntax: ReplySyntax = {
     writeIf: (condition, statement) => [`if ${condition}:`, indentUnit(dialect.text) + statement],
     failed: (reply) => `not ${reply}`,
@@ -61,11 +61,11 @@ function appendTtl(call: Syntax, positional: number, options: string): Edit {
   return appendItem(call, options);
 }
 
-function draftLimit(edits: Edit[], caveats: readonly Caveat[] = []): Draft {
+function draftLimit(edits: Edit[], caveats: readonly Caveat[] = []): PreviewDraft {
   return { title: 'setWithLimit', edits, caveats: [...caveats, { change: 'addsTtl' }] };
 }
 
-function addExpiry(call: Syntax, dialect: Dialect): Draft | null {
+function addExpiry(call: Syntax, dialect: Dialect): PreviewDraft | null {
   const factory = findLockFactory(call);
   if (factory) return draftLimit([appendTtl(factory, 1, `timeout=${TTL_LIMIT_SECONDS}`)]);
   const command = dialect.commandOf(call);

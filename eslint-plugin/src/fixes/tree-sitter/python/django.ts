@@ -1,6 +1,6 @@
 /** Django's cache cannot compare and delete, but the django-redis backend has a lock. */
 import { argumentsOf, closest } from '../../../frontends/syntax.js';
-import type { Draft } from '../../plan/draft.js';
+import type { PreviewDraft } from '../../plan/draft.js';
 import { freeName } from '../bindings.js';
 import { findDeclarationPoint } from '../carriers.js';
 import type { Dialect, Source } from '../dialect.js';
@@ -17,7 +17,7 @@ function usesDjangoRedis({ file: { project } }: Source): boolean {
   return isNamed('django_redis.cache.RedisCache') && !isNamed('django.core.cache.backends');
 }
 
-export function useDjangoRedisLock(dialect: Dialect): Draft | null {
+export function useDjangoRedisLock(dialect: Dialect): PreviewDraft | null {
   const { acquires, actions, uses } = readLock(dialect);
   const [acquire, other] = acquires;
   if (!acquire || other || methodName(acquire.call) !== 'add') return null;

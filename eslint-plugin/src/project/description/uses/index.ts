@@ -11,7 +11,8 @@ import { isOneKey, type CallStack } from '../../../semantic/strings/evaluate.js'
 import type { Flow } from '../../../semantic/flow/trace.js';
 import { lazy } from '../../../support/once.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
-import type { KeyFlow } from '../../key-search/flow.js';
+import { traceWiderKeys, type KeyFlow } from '../../key-search/flow.js';
+import { listPatterns } from '../../key-search/spellings.js';
 import { recordOf, type LockRecord } from '../../key-search/index.js';
 import { isWrapper, listKeys } from '../../key-search/keys.js';
 import type { OpenFile } from '../../interfaces.js';
@@ -173,7 +174,7 @@ export function describeFlow(
       ...flow.textReaders().map((read) => asUse('readValue', read)),
       ...[
         ...byValue.map(({ call, isEvident }) => asUse(isEvident ? 'readValue' : 'notFollowed', spanOf(call))),
-        ...findValueUsersAmong(flow.wider(), lock),
+        ...findValueUsersAmong([...flow.wider(), ...uses.flatMap((use) => tracePrefixed(use, calls))], lock),
       ].filter((read) => !isExplained(read)),
     ];
   };
@@ -195,6 +196,14 @@ export function describeFlow(
       ...recorded.flatMap((use) => (use.role === 'overwrite' ? asUse('unknown', use) : [])),
     ],
   };
+}
+
+/** The search starts from the key that a wrapper is given. A glob may instead match the prefix that the wrapper puts in front. */
+function tracePrefixed(use: JavaScriptUse, calls: CallStack): Flow[] {
+  const [key, wrappers] = wholeKeyOf(use);
+  const patterns =
+    use.role === 'acquire' && wrappers.length > 0 ? listPatterns(key, [...wrappers, ...calls]) : [];
+  return patterns.filter((own) => /\p{L}/u.test(own)).flatMap((own) => traceWiderKeys(use.call, own));
 }
 
 /** A reader in another language cannot be followed. */

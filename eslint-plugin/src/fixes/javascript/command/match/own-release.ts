@@ -27,6 +27,7 @@ import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-decla
 import { findDeclaringType, listDeclaredTypes } from './wrapper-family.js';
 
 export interface OwnRelease {
+  readonly fn: FunctionNode;
   readonly name: string;
   /** The module to import it from; null if it is in scope, or a member of the wrapper's receiver. */
   readonly source: string | null;
@@ -57,7 +58,7 @@ export function matchOwnRelease(use: JavaScriptUse): OwnRelease | null {
     const returnsOutcome = testsOf(script.call).some(
       ({ node, isPositive }) => isPositive && resultsOf(fn).includes(node),
     );
-    return { name, source: declaration?.source ?? null, returnsOutcome };
+    return { fn, name, source: declaration?.source ?? null, returnsOutcome };
   }
   return null;
 }

@@ -109,8 +109,6 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     isConditional: !!held || sender.requires.length > 0,
     reply: replyOf(sender),
   });
-  const refusedCallers = skippable && !token.isNullable ? matchRefusedCallers(skippable) : [];
-  const replacesCheck = (!!held || refusedCallers.length > 0) && 'guard' in placement.place;
   return {
     kind: 'plain',
     sender,
@@ -118,24 +116,15 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     replies: listReplies(use),
     servesNonHolders,
     held,
-    refusedCallers,
+    refusedCallers: skippable && !token.isNullable ? matchRefusedCallers(skippable) : [],
     doubts: [
       ...sender.doubts,
       ...ofTargets,
       ...placement.doubts,
-      ...(use.wrappers.length > 0 ? [caveatAt('replacesWrapper', call)] : []),
-      ...(replacesCheck ? [caveatAt('flagForCheck', call)] : []),
-      ...listDoubtsOfLoss(placement, call),
       ...(site && role === 'release' ? findRepeatedRelease(site) : []),
       ...findScriptFallback(call, context.all),
     ],
   };
-}
-
-function listDoubtsOfLoss({ loss }: Placement, call: CallExpression): Caveat[] {
-  if (loss?.kind === 'stepDown') return loss.writesBoolean ? [] : [caveatAt('resetsState', call)];
-  const failure = loss?.kind === 'inCaller' ? loss.failure : loss;
-  return failure?.kind === 'throw' || failure?.kind === 'flag' ? [caveatAt('newThrow', call)] : [];
 }
 
 function listReplies({ call, command }: JavaScriptUse): PlainCommand['replies'] {

@@ -13,13 +13,13 @@ import { statementOf, statementStartingWith } from '../../../../semantic/syntax/
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { mayImportRuntime } from '../../../manifest.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
 import { Names } from '../../text/names.js';
 import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../operands.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
-import { isFloating, mayRejectUnhandled } from '../unhandled.js';
+import { findTestOfError, isFloating, mayRejectUnhandled } from '../unhandled.js';
 import { matchLocalHelper, type LocalHelper } from './local-helper.js';
 import type { LockContext } from './plain.js';
 
@@ -84,7 +84,9 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const mayCrash = (): boolean => (!!ttl || throws) && mayRejectUnhandled(call);
   // The runtime would refuse a stub, which can be given an `eval`.
   const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
+  const errorTest = ttl || throws ? findTestOfError(call) : undefined;
   const prefersRuntime =
+    !errorTest &&
     !mayBeStub &&
     !servesNonHolders &&
     !hasQueuedTwin(use, all) &&
@@ -107,6 +109,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   // The old command may have answered without a promise, and nothing would handle that of the runtime.
   if (mayCrash() && isFloating(call)) decline('otherClient', call);
   if (mayCrash()) doubts.push({ change: 'runtimeErrors', at: use });
+  if (errorTest) doubts.push(caveatAt('readsError', errorTest));
   if (narrowsToken(use, token) || (token.isNullable && token.parsed)) requires.push(unquotedTextOf(token));
   const isExact = !!ttl && !(hasOneTtl(all) && ttl.suitsLease);
   const option = isExact ? 'exact' : !ttl && throws ? 'throws' : null;

@@ -39,7 +39,8 @@ export interface StepDown {
   readonly kind: 'stepDown';
   /** The expression that clears the leader's flag, or the call by which the project does that elsewhere. */
   readonly action: string;
-  readonly writesBoolean: boolean;
+  /** Set if the action only writes `false` there. */
+  readonly flag: Node | undefined;
   /** True if work follows the renewal in its function, and has to be skipped. */
   readonly leaves: boolean;
 }
@@ -63,7 +64,8 @@ export function matchStepDown(renewal: Site, all: readonly Site[]): StepDown | n
     return value ? `${textOf(flag)} = ${value === "''" ? stringLiteral(call, '') : value}` : [];
   });
   const action = findOwnStepDown(flags, call, all) ?? reset;
-  return action ? { kind: 'stepDown', action, leaves, writesBoolean: action.endsWith(' = false') } : null;
+  const flag = raised.find((one) => action === `${textOf(one)} = false`);
+  return action ? { kind: 'stepDown', action, leaves, flag } : null;
 }
 
 /** False if a guard of the renewal would let this value through, as `slot === null` does with `false`. */

@@ -73,22 +73,6 @@ export const COMMAND_CHANGES = {
     en: 'Another client has a setting that changes replies, which this one must not share',
     zh: '另一个客户端有会改变返回值的设置，这个客户端不能使用该设置',
   },
-  flagForCheck: {
-    en: 'A flag takes the place of the owner check, so a request that owns the key without a successful acquire no longer releases it',
-    zh: '持有者检查被换成一个标志：请求如果拥有该键却没有加锁成功，将不再释放它',
-  },
-  newThrow: {
-    en: 'A lost lease now throws an error, which the callers have to handle',
-    zh: '租约丢失时现在会抛出错误，调用方需要处理它',
-  },
-  replacesWrapper: {
-    en: 'The lock no longer calls this wrapper, so check that nothing depends on what else the wrapper does',
-    zh: '这把锁不再调用这个封装函数：请确认没有代码依赖该函数的其他作用',
-  },
-  resetsState: {
-    en: 'A leader that has lost its lock now resets state that other code may still need',
-    zh: '失去锁的主节点现在会重置状态，而其他代码可能仍需要它',
-  },
   leavesUnused: {
     en: 'This value is no longer used, and stays because computing it may have side effects',
     zh: '这个值不再被使用；因为计算它可能有副作用，所以予以保留',

@@ -9,7 +9,7 @@ import {
   type Signature,
 } from '../../../../semantic/types/contracts.js';
 import { select, valuesOf } from '../../../../semantic/resolution/definitions.js';
-import { invocationOf, resultsOf } from '../../../../semantic/syntax/functions.js';
+import { invocationOf } from '../../../../semantic/syntax/functions.js';
 import { DISPATCH } from '../../../../semantic/reach.js';
 import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
@@ -33,17 +33,17 @@ export interface WrapperDeclaration {
 export const mayBeRemoved = ({ whole, listings }: WrapperDeclaration): boolean =>
   isPrivate(whole) || (/^(?:Function|Variable)Declaration$/.test(whole.type) && listings.length === 0);
 
-/** True if an earlier fix has written the copy. */
-export const hasCopy = ({ whole, name }: WrapperDeclaration, suffix = OWNER_SUFFIX): boolean =>
-  nodesIn(whole.parent ?? whole).some(
-    (node) => node.type === 'Identifier' && node.name === name.name + suffix && !invocationOf(node.parent),
+/** What has the name of the copy already, as after an earlier fix: a function, or else any declaration. */
+export function findCopy(
+  { whole, name: original }: WrapperDeclaration,
+  suffix = OWNER_SUFFIX,
+): Node | undefined {
+  const [nodes, name] = [nodesIn(whole.parent ?? whole), original.name + suffix];
+  return (
+    nodes.find((node) => isFunction(node) && functionName(node) === name) ??
+    nodes.find((node) => node.type === 'Identifier' && node.name === name && !invocationOf(node.parent))
   );
-
-export const hasCopyWithResult = ({ whole, name }: WrapperDeclaration): boolean =>
-  nodesIn(whole.parent ?? whole).some(
-    (node) =>
-      isFunction(node) && functionName(node) === name.name + OWNER_SUFFIX && resultsOf(node).length > 0,
-  );
+}
 
 function declarationOfMember(member: Node): WrapperDeclaration | null {
   const isOptional = 'optional' in member && member.optional;

@@ -3,7 +3,7 @@
  * the call can run, in those that they forward to, and in the types that declare them.
  */
 
-import { propertyName } from 'lockproof-engine/syntax';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
@@ -18,7 +18,7 @@ import {
   type Signature,
 } from '../../../../semantic/types/contracts.js';
 import { valuesOf } from '../../../../semantic/resolution/definitions.js';
-import { parametersOf } from '../../../../semantic/syntax/functions.js';
+import { parametersOf, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { DECLARED } from '../../../../semantic/reach.js';
 import {
   fileOf,
@@ -40,9 +40,8 @@ import { matchImplementation, type Implementation } from './implementations.js';
 import { matchOtherList, type ListParameter } from './one-key.js';
 import {
   declarationOfSignature,
+  findCopy,
   findWrapperDeclaration,
-  hasCopy,
-  hasCopyWithResult,
   type WrapperDeclaration,
 } from './wrapper-declaration.js';
 import {
@@ -62,6 +61,10 @@ export interface WrapperFamily {
   /** The copies that send the script, without those that an earlier fix has written. */
   readonly senders: readonly WrapperCopy[];
   readonly relatives: readonly Relative[];
+  /** The functions that have the name of a copy already. */
+  readonly reused: readonly Node[];
+  /** The classes, literals and interfaces that get a member. */
+  readonly gaining: readonly Node[];
   readonly keyArguments: ReadonlyMap<CallExpression, KeyArgument>;
   /** The copies that must lose their `override`, because no base class gets one. */
   readonly withoutBase: readonly Node[];
@@ -144,11 +147,17 @@ export function matchWrapperFamily(
   );
   if (needsList && lists.length > 0) decline('severalKeys', needsList.fn);
   if (senders.length === 0) decline('sentElsewhere', use.call);
-  const members = [...senders, ...relatives].map(({ declaration }) => declaration.whole);
-  const isNew = ({ declaration }: Relative | WrapperCopy): boolean => !hasCopy(declaration);
+  const all = [...senders, ...relatives];
+  const members = all.map(({ declaration }) => declaration.whole);
+  const isNew = ({ declaration }: Relative | WrapperCopy): boolean => !findCopy(declaration);
   // A copy from an earlier fix may have dropped a result that no caller read.
-  const hasResult = (copy: WrapperCopy): boolean =>
-    (returnsReply(copy) || gainsResult(copy)) && (isNew(copy) || hasCopyWithResult(copy.declaration));
+  const hasResult = (copy: WrapperCopy): boolean => {
+    const written = findCopy(copy.declaration);
+    return (
+      (returnsReply(copy) || gainsResult(copy)) &&
+      (!written || (isFunction(written) && resultsOf(written).length > 0))
+    );
+  };
   const showsOutcome = needsOutcome && !keepsResult && senders.every(hasResult);
   return {
     imports,
@@ -159,10 +168,15 @@ export function matchWrapperFamily(
       .filter(isNew)
       .map((copy) => (showsOutcome && returnsReply(copy) ? { ...copy, keepsResult: true } : copy)),
     relatives: relatives.filter(isNew),
+    reused: all.flatMap(({ fn, declaration }) => (isFunction(fn) ? (findCopy(declaration) ?? []) : [])),
+    gaining: all.filter(isNew).flatMap(({ declaration: { whole } }) => findType(whole) ?? []),
     withoutBase: members.filter((member) => overridesNothing(member, members)),
-    doubts: [...(relatives.some(isNew) ? doubts : []), ...senders.flatMap((copy) => copy.doubts)],
+    doubts: relatives.some(isNew) ? doubts : [],
   };
 }
+
+const findType = ({ parent }: Node): Node | null | undefined =>
+  parent?.type === 'ClassBody' ? parent.parent : parent?.type === 'Program' ? null : parent;
 
 /** All functions and signatures of a call have to take the token in one place. A stand-in ignores it, so it follows the others. */
 function matchPositions({ implementations, signatures }: Members): Map<CallExpression, number> {

@@ -1,5 +1,4 @@
 /** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
-import { propertyName } from 'lockproof-engine/syntax';
 import type { Site } from '../../../../project/description/sites/index.js';
 import { wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
@@ -16,7 +15,7 @@ import { commandsIn, nodesIn, nodesOfType } from '../../../../semantic/sources.j
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import { isSkipped, type StringArgument } from '../../../../semantic/flow/string-argument.js';
 import type { CallExpression, FunctionNode } from '../../../../support/types.js';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
+import { decline } from '../../../plan/draft.js';
 import { findKeysParameter, matchListParameter, type ListParameter } from './one-key.js';
 import { findAwaitingStatement } from './reply.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
@@ -28,7 +27,6 @@ export interface WrapperCopy {
   readonly inner: JavaScriptUse;
   /** True if a type or another implementation depends on what the copy returns. */
   readonly keepsResult?: boolean;
-  readonly doubts: readonly Caveat[];
   /** Set if the original takes a list of keys. The copy takes one. */
   readonly oneKey: ListParameter | null;
 }
@@ -46,10 +44,7 @@ export function matchWrapperCopy(
   const oneKey = matchListParameter(use, { sent: command.call, key, getsArray }, site);
   const declaration = findWrapperDeclaration(fn, call) ?? decline('wrapperOutOfReach', call);
   const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
-  // A second store, such as an in-memory fallback, goes on deleting unconditionally.
-  const fallback = nodesOfType(fn, 'MemberExpression').find((node) => propertyName(node) === 'delete');
-  const doubts: Caveat[] = fallback ? [caveatAt('uncheckedChange', fallback)] : [];
-  return { fn, declaration, doubts, inner, oneKey };
+  return { fn, declaration, inner, oneKey };
 }
 
 /** True for a wrapper whose only result is the reply of its command. */

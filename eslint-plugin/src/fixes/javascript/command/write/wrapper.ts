@@ -11,7 +11,7 @@ import { parametersOf } from '../../../../semantic/syntax/functions.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import { readsOfName, variableNamed } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
+import { tag, type DraftEdit } from '../../../plan/draft.js';
 import { insertParameter } from '../../signature/write.js';
 import { removeWithComments } from '../../text/comments.js';
 import {
@@ -160,7 +160,7 @@ export function declareCopy(
   const renamed = replaceRange(whole, [start, start + original.name.length], name);
   const code = editRange(whole, whole.range, [renamed, ...edits]);
   return [
-    { ...placeCopy(whole, `/** ${comment} */`, code), isCopy: true },
+    ...tag('declareCopy', [placeCopy(whole, `/** ${comment} */`, code)]),
     ...listings.map((item) => insertIntoList([item], 1, name)),
   ];
 }

@@ -13,7 +13,7 @@ import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import { once } from '../../../../support/once.js';
 import type { Variable } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
-import { takesAnyCount } from '../../signature/dependents.js';
+import { takesAnyCount } from '../../../../project/description/premises/dependents.js';
 import type { Declaration } from '../../signature/write.js';
 import type { ExistingInput } from './inputs.js';
 import type { Move, TokenSource } from './match.js';

@@ -23,7 +23,7 @@ import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { existingRef } from '../../command/token-ref.js';
-import { takesAnyCount } from '../../signature/dependents.js';
+import { takesAnyCount } from '../../../../project/description/premises/dependents.js';
 import { listReads, matchTightening, type Tightening } from '../tighten/match.js';
 import { findIgnoredToken } from './ignored-token.js';
 import { findInput, findOperand, type ExistingInput } from './inputs.js';

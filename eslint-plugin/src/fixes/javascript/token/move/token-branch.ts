@@ -12,8 +12,7 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { functionOf } from '../../../../semantic/syntax/ast.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { dropsStaleComment } from '../../text/comments.js';
+import { tag, tagsOf, type DraftEdit, type TaggedEdit } from '../../../plan/draft.js';
 import {
   asCode,
   block,
@@ -28,16 +27,16 @@ import { isWithin } from '../../../plan/apply.js';
 import { namesDeclaredBy } from '../../ordering/work.js';
 
 /** @param edits those that would rewrite the command for every caller */
-export function branchOnToken(use: JavaScriptUse, edits: readonly DraftEdit[], token: string): DraftEdit[] {
+export function branchOnToken(use: JavaScriptUse, edits: readonly TaggedEdit[], token: string): TaggedEdit[] {
   const fn = functionOf(use.call) ?? use.call;
   const isInside = ({ path, range }: DraftEdit): boolean => path === use.path && isWithin(range, fn.range);
   const removesRead = ({ range }: DraftEdit): boolean =>
     !!use.guard?.removable?.some((read) => isWithin(read.range, range));
   // The old code stays, so its comments stay true.
-  const kept = edits.filter((edit) => edit.text !== '' || !dropsStaleComment(edit) || removesRead(edit));
+  const kept = edits.filter((edit) => edit.text !== '' || !edit.dropsComments || removesRead(edit));
   return [
     ...kept.filter((edit) => !isInside(edit)),
-    ...writeBranches(use.call, kept.filter(isInside), token),
+    ...tag(tagsOf(kept.filter(isInside)), writeBranches(use.call, kept.filter(isInside), token)),
   ];
 }
 

@@ -28,7 +28,7 @@ import { bindingOf, variableNamed } from '../../../../semantic/syntax/variables.
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { mayShiftParameters } from '../../signature/change.js';
-import { findOtherDeclaration, takesAnyCount } from '../../signature/dependents.js';
+import { findOtherDeclaration, takesAnyCount } from '../../../../project/description/premises/dependents.js';
 import { findOwnShape, type Shape } from '../../signature/shapes.js';
 import { TOKEN_NAMES } from '../declaration.js';
 

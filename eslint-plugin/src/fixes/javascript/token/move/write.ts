@@ -15,7 +15,7 @@ import { findPreferredRead } from '../../../../semantic/redis/optional-token.js'
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { once } from '../../../../support/once.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
+import { tag, type DraftEdit } from '../../../plan/draft.js';
 import { existingRef, stringRef, type TokenRef } from '../../command/token-ref.js';
 import { skipRefusedCallers } from '../../command/write/held.js';
 import type { Shape } from '../../signature/shapes.js';
@@ -56,19 +56,21 @@ export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPla
   // The requests choose their names first, so that a helper inside one does not hide it.
   for (const { from } of steps) if (from.kind !== 'widening') nameToken(from);
   const declared = new Set<Declaration>();
-  for (const widening of widenings)
-    plan.edits.push(...widen(plan, move, widening, nameToken(widening), declared));
+  const edits = widenings.flatMap((widening) => widen(plan, move, widening, nameToken(widening), declared));
   for (const step of steps) {
     const token = nameToken(step.from);
-    if (step.kind === 'pass') plan.edits.push(passInput(step.site.call, step.input, token));
-    else if (step.kind === 'replace') plan.edits.push(...writeOperand(step.operand, token, step.from, move));
+    if (step.kind === 'pass') edits.push(passInput(step.site.call, step.input, token));
+    else if (step.kind === 'replace') edits.push(...writeOperand(step.operand, token, step.from, move));
     else plan.refs.set(step.site.use, referTo(step, token, move));
   }
-  plan.edits.push(
+  edits.push(
     ...(move.slot ? writeSlotChange(move.slot, plan, steps) : []),
     ...tightenings.flatMap(writeTightening),
     ...deferred.flatMap(({ fn, name }) => addMarker(fn, name)),
-    ...skipRefusedCallers(refused, plan.names),
+  );
+  plan.edits.push(
+    ...tag({ kind: 'passToken', sites: steps.flatMap(({ site }) => (site.inner ? site : [])) }, edits),
+    ...tag('recordLoss', skipRefusedCallers(refused, plan.names)),
   );
   plan.removed = move.slot?.removed ?? [];
   plan.caveats.push(...doubts);

@@ -12,10 +12,10 @@ import { isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.js'
 import { resolve } from '../../../../semantic/resolution/values.js';
 import { bindingOf, isReassigned } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import { caveatAt, type Draft } from '../../../plan/draft.js';
+import { caveatAt, tag, type Draft } from '../../../plan/draft.js';
 import type { FixRequest } from '../../../request.js';
 import { findUnseenCaller } from '../../signature/change.js';
-import { findOtherDeclaration } from '../../signature/dependents.js';
+import { findOtherDeclaration } from '../../../../project/description/premises/dependents.js';
 import { onlyHandlesStub } from '../../tests/stubs.js';
 import { isNeverEmpty } from '../plan.js';
 import { findMarkedInput, listMarkedInputs } from './marker.js';
@@ -30,7 +30,9 @@ export function tightenToken({ file, node: { parent } }: FixRequest): Draft[] {
   if (!tightening) return [];
   const draft = draftTightenings([tightening]);
   const moves = moveTokenForward(tightening, searchFrom(file));
-  return moves ? [{ ...draft, edits: [...removeFallbacks(tightening), ...moves] }, draft] : [draft];
+  return moves
+    ? [{ ...draft, edits: tag('support', [...removeFallbacks(tightening), ...moves]) }, draft]
+    : [draft];
 }
 
 /**
@@ -47,7 +49,7 @@ export function tightenPublished({ file, node }: FixRequest): Draft | null {
 
 const draftTightenings = (tightenings: readonly Tightening[]): Draft => ({
   title: 'requireToken',
-  edits: tightenings.flatMap(writeTightening),
+  edits: tag('support', tightenings.flatMap(writeTightening)),
   signatures: tightenings.map(({ fn }) => spanOf(fn)),
 });
 

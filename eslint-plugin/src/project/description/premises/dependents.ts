@@ -1,6 +1,6 @@
 /** Describes what depends on a function's parameters, apart from its calls. Each fix that adds a parameter decides what it can accept. */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
-import { familyOf } from '../../../project/description/sites/callers.js';
+import { familyOf } from '../sites/callers.js';
 import { ownerOf } from '../../../semantic/types/contracts.js';
 import { invocationOf } from '../../../semantic/syntax/functions.js';
 import { referencesTo } from '../../../semantic/resolution/references.js';

@@ -1,0 +1,69 @@
+/** The doubts that name a missing premise of `kinds.ts`. */
+import type { Texts } from '../../support/text.js';
+
+export const PREMISE_DOUBTS = {
+  declaredElsewhere: {
+    en: '`{{name}}` is also declared by a `.d.ts`, a type or an overload, which needs the new function too',
+    zh: '`{{name}}` 另有 `.d.ts`、类型或重载声明，那里也需要加上新函数',
+  },
+  decorated: {
+    en: '`{{name}}` has a decorator, which may depend on its arguments',
+    zh: '`{{name}}` 带有装饰器，它可能依赖该函数的参数',
+  },
+  flagForCheck: {
+    en: 'A flag takes the place of the owner check, so a request that owns the key without a successful acquire no longer releases it',
+    zh: '持有者检查被换成一个标志：请求如果拥有该键却没有加锁成功，将不再释放它',
+  },
+  likeKey: {
+    en: "This command overwrites or reads a key that may be the lock's",
+    zh: '这条命令覆盖或读取的键可能就是这把锁的键',
+  },
+  lookAlike: {
+    en: 'The lock now calls your `{{name}}`, which has to compare the token and do all that the old call did',
+    zh: '这把锁现在会调用你的 `{{name}}`，它必须比较令牌，并完成原来那次调用所做的一切',
+  },
+  mayEncode: {
+    en: 'An override or a decorator of `{{name}}` may change the value before it is stored',
+    zh: '`{{name}}` 的重写方法或装饰器可能在写入之前改变这个值',
+  },
+  narrowType: {
+    en: '`{{name}}` now gets a string, which its type may not admit',
+    zh: '`{{name}}` 现在会收到字符串，而它的类型可能不接受',
+  },
+  newThrow: {
+    en: 'A lost lease now throws an error, which the callers have to handle',
+    zh: '租约丢失时现在会抛出错误，调用方需要处理它',
+  },
+  notSearched: {
+    en: 'Too many files would have to be searched for code that depends on the edits',
+    zh: '需要查找的文件太多，无法确认是否有代码依赖被修改的部分',
+  },
+  otherImplementer: {
+    en: 'A type gets a new method, which this object or class needs too if it is used as that type',
+    zh: '某个类型新增了一个方法；如果这个对象或类被当作该类型使用，它也需要这个方法',
+  },
+  otherTarget: {
+    en: '`{{name}}` is overridden, or has another implementation',
+    zh: '`{{name}}` 被重写，或另有实现',
+  },
+  ownerUnset: {
+    en: 'This id comes from the environment, and the lock is neither renewed nor released if it is unset',
+    zh: '这个 ID 来自环境变量；如果它未设置，锁既不会续期也不会释放',
+  },
+  readsError: {
+    en: "This handler tests the client's error, and now gets one of the runtime",
+    zh: '这里会检查客户端的错误，而它现在收到的是运行时的错误',
+  },
+  resetsState: {
+    en: 'A leader that has lost its lock now resets state that other code may still need',
+    zh: '失去锁的主节点现在会重置状态，而其他代码可能仍需要它',
+  },
+  skipsDuty: {
+    en: 'A leader that has lost its lock now clears `{{name}}`, so this code may be skipped or run twice',
+    zh: '失去锁的主节点现在会清除 `{{name}}`，这段代码因此可能被跳过或执行两次',
+  },
+  wrapperDoesMore: {
+    en: '`{{name}}` does more than send its command',
+    zh: '`{{name}}` 不只是发送它的命令',
+  },
+} satisfies Texts<string>;
