@@ -4,7 +4,7 @@ import { analyse } from '../../scripts/quality/differential/analysis.js';
 import { hideCode } from '../../scripts/quality/differential/hidden-code.js';
 import { readSeeds, withClients } from '../../scripts/quality/differential/seeds.js';
 import { draw, SEED } from '../../scripts/quality/draw.js';
-import { analyzeFiles } from '../engine/project.js';
+import { listFindingsOfCutRuns } from '../engine/step-limits.js';
 
 const COUNT = process.env.FULL ? 4 : 1;
 
@@ -20,24 +20,15 @@ describe.each(readSeeds())('$name', (seed) => {
     expect(reported).toEqual([]);
   });
 
-  test('gets no further finding with fewer steps', () => {
+  test('gets no further finding under ever smaller step limits', () => {
     const sources = Object.entries(withClients(seed.files)).filter(([name]) => /\.c?[jt]s$/.test(name));
     const files = Object.fromEntries(sources.map(([name, text]) => [name.replace(/\.ts$/, '.js'), text]));
-    const find = (limit = {}) =>
-      sources
-        .filter(([name]) => name in seed.files)
-        .flatMap(([name, main]) =>
-          analyzeFiles({ ...files, main }, limit)
-            .findings.filter(({ confidence }) => confidence === 'confirmed')
-            .map(({ defect, site }) => `${name}:${site.loc.start.line} ${defect}`),
-        );
-    const usual = find();
-    const added = Array.from({ length: 3 * COUNT }, (_, round) => {
-      const stepsPerRun = Math.round(15 * 12 ** draw(seed.name, String(round)));
-      return find({ stepsPerRun }).flatMap((each) =>
-        usual.includes(each) ? [] : `${each} in ${stepsPerRun} steps`,
+    const factor = (process.env.FULL ? 0.85 : 0.5) + draw(seed.name, 'limits') / 10;
+    const added = sources
+      .filter(([name]) => name in seed.files)
+      .flatMap(([name, main]) =>
+        listFindingsOfCutRuns({ ...files, main }, factor).map((finding) => `${name}:${finding}`),
       );
-    });
-    expect(added.flat()).toEqual([]);
+    expect(added).toEqual([]);
   });
 });

@@ -79,8 +79,7 @@ export function findOtherPaths(keys: readonly ClassifiedKey[]): ClassifiedKey[] 
   return traces.flatMap((trace) =>
     trace.server.acquired.flatMap((keyState) => {
       // A key that stays set may be a marker that shares the lock's helper, unless the path never ends.
-      const isLockLike =
-        !trace.server.keyStates.includes(keyState) || (!!trace.stopped && !trace.run.isTruncated);
+      const isLockLike = !trace.server.keyStates.includes(keyState) || trace.run.isStuck;
       const lock = byKey.get(idOf(keyState)) ?? (isLockLike ? bySite.get(keyState.acquire.site) : undefined);
       if (!lock || classified.has(keyState) || isDeclaredNoLock(keyState, trace)) return [];
       const path = keyOnPath(trace, keyState, traces);

@@ -205,6 +205,11 @@ export class Run extends PathCondition {
     return this.stopped === TOO_LONG || this.stopped === TOO_DEEP;
   }
 
+  /** True if the run has not ended although it had steps left, as when it waits for a promise that nothing settles. */
+  get isStuck(): boolean {
+    return this.stopped !== null && !this.isTruncated;
+  }
+
   /** True once the call that the plan stalls has started. */
   get isStalled(): boolean {
     const { stalledCall } = this.steering;

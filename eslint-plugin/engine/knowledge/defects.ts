@@ -21,7 +21,7 @@ type Trait =
 interface DefectSpec {
   /** Null for a defect that leaves all five obligations intact, such as a stale read. */
   readonly refutes: Obligation | null;
-  /** What unread code could make untrue. It is empty only if the commands that the run has seen are wrong whatever else happens. */
+  /** What unread code or a cut run could make untrue. It is empty only if the commands that the run has seen are wrong whatever else happens. */
   readonly facts: readonly Fact[];
   readonly traits: readonly Trait[];
 }
@@ -38,12 +38,12 @@ const DEFECTS = {
   clearedExpiry: { refutes: 'ends', facts: [], traits: [] },
   compareInClient: { refutes: 'sparesSuccessor', facts: [], traits: ['ofCommand'] },
   compareThenRenew: { refutes: 'sparesSuccessor', facts: [], traits: ['ofCommand'] },
-  deafLoop: { refutes: null, facts: [], traits: ['keepsExclusion', 'followUp'] },
+  deafLoop: { refutes: null, facts: ['runsEnded'], traits: ['keepsExclusion', 'followUp'] },
   deleteAfterLost: { refutes: 'sparesSuccessor', facts: ['lossIgnored'], traits: [] },
   deposedLeaderWorks: { refutes: 'excludes', facts: ['lossIgnored', 'timerRuns'], traits: [] },
   droppedRenewal: { refutes: null, facts: ['lossIgnored'], traits: ['followUp'] },
   endlessRenewal: { refutes: 'ends', facts: ['timerRuns'], traits: [] },
-  errorCountsAsAcquired: { refutes: null, facts: [], traits: ['ofSection', 'followUp'] },
+  errorCountsAsAcquired: { refutes: null, facts: ['runsEnded'], traits: ['ofSection', 'followUp'] },
   exitsLocked: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
   failedRelease: { refutes: 'releases', facts: ['operandsDiffer'], traits: ['keepsExclusion'] },
   failingRelease: { refutes: null, facts: [], traits: ['ofSection', 'keepsExclusion', 'followUp'] },
@@ -52,7 +52,7 @@ const DEFECTS = {
   followerWorks: { refutes: 'excludes', facts: ['optionsRead', 'refusalIgnored'], traits: [] },
   handWritten: { refutes: null, facts: [], traits: ['followUp'] },
   invertedCheck: { refutes: 'excludes', facts: ['optionsRead', 'refusalIgnored'], traits: [] },
-  invertedReply: { refutes: 'excludes', facts: [], traits: [] },
+  invertedReply: { refutes: 'excludes', facts: ['runsEnded'], traits: [] },
   leavesLocked: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
   lockOrder: { refutes: null, facts: [], traits: ['followUp'] },
   loggedToken: { refutes: null, facts: [], traits: ['keepsExclusion', 'followUp'] },
@@ -60,7 +60,7 @@ const DEFECTS = {
   lostRelease: { refutes: 'releases', facts: [], traits: ['token'] },
   missingExpiry: { refutes: 'ends', facts: ['optionsRead'], traits: [] },
   missingMethod: { refutes: 'releases', facts: [], traits: [] },
-  nestedAcquire: { refutes: null, facts: [], traits: [] },
+  nestedAcquire: { refutes: null, facts: ['runsEnded'], traits: [] },
   neverReleased: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
   neverSent: { refutes: 'releases', facts: [], traits: [] },
   nonAtomicExpiry: { refutes: 'ends', facts: [], traits: [] },
@@ -74,7 +74,7 @@ const DEFECTS = {
   privateKey: { refutes: 'excludes', facts: [], traits: ['followUp'] },
   purgedLock: { refutes: 'excludes', facts: [], traits: ['followUp'] },
   refusedTtl: { refutes: 'ends', facts: [], traits: ['followUp'] },
-  rejectingRelease: { refutes: null, facts: [], traits: ['ofSection', 'followUp'] },
+  rejectingRelease: { refutes: null, facts: ['runsEnded'], traits: ['ofSection', 'followUp'] },
   releaseBeforeCommit: { refutes: null, facts: ['releasedEarly'], traits: ['followUp'] },
   releaseByNonHolder: { refutes: 'sparesSuccessor', facts: [], traits: [] },
   releasedOnTimeout: {
@@ -110,7 +110,7 @@ const DEFECTS = {
   unguardedWrite: { refutes: null, facts: [], traits: ['ofSection', 'keepsExclusion', 'followUp'] },
   unrenewedLease: {
     refutes: null,
-    facts: ['isSection'],
+    facts: ['isSection', 'runsEnded'],
     traits: ['ofSection', 'keepsExclusion', 'followUp'],
   },
   waitExceedsTtl: { refutes: null, facts: [], traits: ['followUp'] },

@@ -21,4 +21,6 @@ export type Fact =
   /** The request that acquires also ends the lock. A hold or a leadership would not have these defects. */
   | 'isSection'
   /** The release is sent before the work has ended. */
-  | 'releasedEarly';
+  | 'releasedEarly'
+  /** The runs have gone on to their end. No other fact covers what the defect misses in them, such as a renewal. */
+  | 'runsEnded';

@@ -27,7 +27,7 @@ export function checkErrorAsAcquired(lock: LockContext): void {
   const failed = replay({ outage: [acquire.number, acquire.number + 1] });
   const attempt = failed.commands[acquire.number];
   const isRetried = failed.server.acquired.some((held) => held.acquire.site === acquire.site);
-  if (!attempt || failed.stopped || isRetried) return;
+  if (!attempt || isRetried) return;
   const outcomeOf = (command: Command | undefined): string | undefined => {
     const result = settledResult(
       command && callStack(command).find(({ fn }) => fn === functionAround(handler)),
@@ -42,11 +42,14 @@ export function checkErrorAsAcquired(lock: LockContext): void {
   // Where a helper in another file has caught the error, this handler has not run.
   const isCaughtBelow = acquire.callStack.slice(0, acquire.callStack.indexOf(site)).some(catchAround);
   if (looksAcquired && !isCaughtBelow && outcomeOf(attempt) === outcomeOf(acquire))
-    report({
-      defect: 'errorCountsAsAcquired',
-      site,
-      details: { acquire: site, release: null, counterpart: handler },
-    });
+    report(
+      {
+        defect: 'errorCountsAsAcquired',
+        site,
+        details: { acquire: site, release: null, counterpart: handler },
+      },
+      { faulted: failed },
+    );
 }
 
 const alwaysThrows = (handler: Node): boolean =>

@@ -94,7 +94,7 @@ function endOf({ events, stepResults }: Trace, step: number): number {
 function isOrphaned(trace: Trace, step: number, section: Section): boolean {
   const { baselineTrace, keyState, release } = section;
   const late = findRetry(trace, keyState);
-  if (!late || trace.stopped || listKeyUses(trace, late).some(({ effect }) => effect.kind === 'delete'))
+  if (!late || trace.run.isStuck || listKeyUses(trace, late).some(({ effect }) => effect.kind === 'delete'))
     return false;
   const { eventIndex } = late.acquire;
   const isNotice = ({ kind }: TraceEvent): boolean => kind === 'call' || (kind === 'write' && !release);

@@ -22,8 +22,8 @@ import { offersRelease } from './unused-token.js';
 export function checkNeverReleased(sections: readonly Section[]): void {
   for (const section of sections) {
     const { baselineTrace, keyState, uses } = section;
-    const { plan, stopped, run, context, stepResults } = baselineTrace;
-    if (uses.length > 0 || stopped || run.exit || plan.failingCall || plan.steps.length > 1) continue;
+    const { plan, run, context, stepResults } = baselineTrace;
+    if (uses.length > 0 || run.isStuck || run.exit || plan.failingCall || plan.steps.length > 1) continue;
     if (!isSpecificPattern(keyState.pattern) || stepResults.some(({ threw }) => threw)) continue;
     const work = queriesUnderLock(section).findLast(({ event }) => isSettled(event));
     const holder = work && commonCall(keyState.acquire, locateEvent(work.event));

@@ -47,14 +47,14 @@ import { carriesLock, isKeptInProcess } from './handover.js';
 export function findUnusedToken(path: KeyOnPath): Report | null {
   const { baselineTrace: trace, keyState: held, uses } = path;
   const { acquire } = held;
-  const { plan, stopped, stepResults, server, run } = trace;
+  const { plan, stepResults, server, run } = trace;
   if (
     !server.keyStates.includes(held) ||
     stepIndexOf(trace, acquire) < plan.steps.length - 1 ||
     plan.failingCall
   )
     return null;
-  if (stopped || stepResults.some(({ threw }) => threw) || run.activeIntervals.size > 0) return null;
+  if (run.isStuck || stepResults.some(({ threw }) => threw) || run.activeIntervals.size > 0) return null;
   if (
     !(containsFreshRandom(held.value) || returnsRelease(path)) ||
     uses.some((use) => !isPartOfAcquire(use, held) && !hasEffect(use, 'extend', 'read'))

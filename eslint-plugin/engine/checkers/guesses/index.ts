@@ -2,8 +2,7 @@
  * Decides whether a violation is exact. Every report of a checker and of the monitor passes through `findGuess`: an exact violation is
  * a finding, and any other leaves the lock undecided, with the place of the guess.
  */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { locateEvent, type Located } from '../../explore/call-stack.js';
+import type { Located } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
 import { BASES, type Caveat } from '../../knowledge/basis.js';
 import { listFactsOf, type ViolationName } from '../../knowledge/defects.js';
@@ -11,6 +10,7 @@ import type { Fact } from '../../knowledge/facts.js';
 import type { KeyOnPath } from '../../lock/key-on-path.js';
 import type { Node } from '../../syntax.js';
 import type { Witness } from '../context.js';
+import { findCut, type Absence } from './cut-runs.js';
 import { findIdleCommands } from './handed-functions.js';
 import { findUnseenCourse } from './lifetime.js';
 import { findOpaqueHandling } from './opaque-tests.js';
@@ -25,28 +25,41 @@ interface FactCheck {
   readonly assumed?: Pick<FactCheck, 'caveat' | 'find'>;
   /** What the lock rests on if the fact is a guess. */
   readonly caveat: Caveat;
-  /** True if the fact says that something does not happen, or not in time. A run that was cut, or that left a function to unread code, cannot show that. */
-  readonly needsWholeRun: boolean;
+  /** Set if the fact says that something does not happen, or not in time. A run that was cut cannot show that. */
+  readonly absence: Absence | null;
 }
 
+/** A function that was left to unread code may send the command that a run lacks. */
+const orIdleCommands =
+  (find: FactCheck['find']): FactCheck['find'] =>
+  (runs) =>
+    find(runs) ?? (runs.lock.baselineTrace.context.hasThreads ? undefined : findIdleCommands(runs));
+
+const findGuard = orIdleCommands(findUnreadGuard);
+
 const CHECKS: Readonly<Record<Fact, FactCheck>> = {
-  optionsRead: { find: findUnreadOptions, caveat: 'optionsNotRead', needsWholeRun: false },
+  optionsRead: { find: findUnreadOptions, caveat: 'optionsNotRead', absence: null },
   refusalIgnored: {
-    find: findUnreadGuard,
+    find: findGuard,
     caveat: 'refusalNotFollowed',
     assumed: { find: findOpaqueHandling, caveat: 'refusalHandled' },
-    needsWholeRun: true,
+    absence: 'difference',
   },
-  lossIgnored: { find: findUnreadGuard, caveat: 'lossNotFollowed', needsWholeRun: true },
-  ownerUnchecked: { find: findUnreadOwnerCheck, caveat: 'lossNotFollowed', needsWholeRun: false },
+  lossIgnored: { find: findGuard, caveat: 'lossNotFollowed', absence: 'difference' },
+  ownerUnchecked: { find: findUnreadOwnerCheck, caveat: 'lossNotFollowed', absence: null },
   // The work is over by then, so no obligation depends on it.
-  releaseUnchecked: { find: findUnreadGuard, caveat: 'lossHandled', needsWholeRun: true },
-  neverReleased: { find: findUnreadReleaser, caveat: 'handoverNotFollowed', needsWholeRun: true },
-  timerRuns: { find: findTimerRecipient, caveat: 'handoverNotFollowed', needsWholeRun: false },
-  operandsDiffer: { find: findUnreadOperand, caveat: 'operandNotFollowed', needsWholeRun: true },
-  valueKnown: { find: findRelayedValue, caveat: 'tokenNotFollowed', needsWholeRun: false },
-  isSection: { find: findUnseenCourse, caveat: 'lifetimeNotFollowed', needsWholeRun: false },
-  releasedEarly: { find: findUnreadScheduler, caveat: 'orderNotFollowed', needsWholeRun: true },
+  releaseUnchecked: { find: findGuard, caveat: 'lossHandled', absence: 'difference' },
+  neverReleased: {
+    find: orIdleCommands(findUnreadReleaser),
+    caveat: 'handoverNotFollowed',
+    absence: 'event',
+  },
+  timerRuns: { find: findTimerRecipient, caveat: 'handoverNotFollowed', absence: 'event' },
+  operandsDiffer: { find: orIdleCommands(findUnreadOperand), caveat: 'operandNotFollowed', absence: 'event' },
+  valueKnown: { find: findRelayedValue, caveat: 'tokenNotFollowed', absence: null },
+  isSection: { find: findUnseenCourse, caveat: 'lifetimeNotFollowed', absence: null },
+  releasedEarly: { find: orIdleCommands(findUnreadScheduler), caveat: 'orderNotFollowed', absence: 'event' },
+  runsEnded: { find: () => undefined, caveat: 'restNotFollowed', absence: 'difference' },
 };
 
 /** The guess that a violation rests on; null if each of its facts is exact. */
@@ -59,31 +72,14 @@ export function findGuess(
   for (const fact of [...listFactsOf(violation), ...(witness.facts ?? [])]) {
     // Go, Java and Python have no gaps for guesses, and assume that an unread guard works.
     if (hasThreads && fact !== 'refusalIgnored' && fact !== 'optionsRead') continue;
-    const { find, assumed, caveat, needsWholeRun } = CHECKS[fact];
+    const { find, assumed, caveat, absence } = CHECKS[fact];
     const runs = completeWitness(fact, lock, witness);
     const handling = assumed?.find(runs);
     if (assumed && handling) return { name: assumed.caveat, site: localSite(handling) };
-    const guess = find(runs) ?? (needsWholeRun && !hasThreads ? findIdleCommands(runs) : undefined);
+    const guess = find(runs);
     if (guess) return { name: hasThreads && assumed ? assumed.caveat : caveat, site: localSite(guess) };
-    const cut = needsWholeRun && !hasThreads && (findCut(runs) ?? findCutAcquire(lock));
+    const cut = absence && !hasThreads && findCut(absence, runs);
     if (cut) return { name: BASES[caveat].kind === 'gap' ? 'restNotFollowed' : caveat, site: localSite(cut) };
   }
   return null;
-}
-
-/** The last event before the step limit, unless the violation had happened by then. */
-function findCut({ faulted: { run, events }, offence, lock }: Runs): Located | undefined {
-  const cutAt = run.cutAt ?? events.length;
-  if (!run.isTruncated || offence < cutAt) return undefined;
-  const last = events[cutAt - 1];
-  return last ? locateEvent(last) : lock.keyState.acquire;
-}
-
-/** A release is judged without its acquire if that lies elsewhere. But the runs of this file may only have been cut before it. */
-function findCutAcquire({ keyState, traces }: KeyOnPath): Located | undefined {
-  const isCut =
-    isAcquiredElsewhere(keyState) &&
-    traces.some(({ run }) => run.isTruncated) &&
-    traces.every(({ server }) => server.acquired.length === 0);
-  return isCut ? keyState.acquire : undefined;
 }

@@ -34,12 +34,17 @@ function findFirstChange({ keyState }: KeyOnPath, usual: Trace, refused: Trace):
   const attempt = refused.commands[keyState.acquire.number];
   if (!attempt) return Infinity;
   const informed = listInformed(refused, usual);
+  const ofHolder = usual.events.slice(keyState.acquire.eventIndex, countExactEvents(usual));
+  const ofRefused = new Set(refused.events.slice(attempt.eventIndex).map(({ site }) => site));
+  // A cut run does not show where the holder's section ends. So only its calls up to the first that the refusal skips count.
+  const skipped = ofHolder.findIndex(({ kind, site }) => kind === 'call' && !ofRefused.has(site));
+  const shared = usual.run.isTruncated ? ofHolder.slice(0, skipped < 0 ? undefined : skipped) : usual.events;
   const change = listWork(refused, attempt, keyState).find(
     (work) =>
       work.start > attempt.eventIndex &&
       isAwaitedChange(work) &&
       mayChangeData(work) &&
-      usual.events.some(({ site }) => site === work.site) &&
+      shared.some(({ site }) => site === work.site) &&
       informed.every(({ site }) => site !== work.site),
   );
   return change?.start ?? Infinity;
@@ -64,6 +69,9 @@ export function listInformed({ run }: Trace, other: Trace): Guess[] {
 /** The guesses that only one run makes. Their code knows of the reply too, as in `if (!isHeld) conflict()`. */
 export const listExclusive = ({ run }: Trace, other: Trace): Guess[] =>
   run.guesses.filter((guess) => other.run.guesses.every(({ site }) => site !== guess.site));
+
+/** At the step limit the running code throws, so the later events are only those of its error handlers. */
+export const countExactEvents = ({ run, events }: Trace): number => run.cutAt ?? events.length;
 
 const MAX_DEPTH = 4;
 

@@ -10,7 +10,14 @@ import { completionOf } from '../../models/databases/transactions.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
-import { authorOf, isSideTask, isUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
+import {
+  authorOf,
+  describeOrder,
+  isSideTask,
+  isUnderLock,
+  siteIn,
+  type Section,
+} from '../section/section.js';
 import { classOf } from '../spares-successor/two-requests/lifetimes.js';
 
 export function checkNestedAcquire(section: Section): void {
@@ -31,7 +38,11 @@ export function checkNestedAcquire(section: Section): void {
   const callback = callsBelow(author, inner).findLast(
     ({ fn }) => fn && author?.fn && fn !== author.fn && contains(author.fn, fn),
   );
-  reportOrder(section, { defect: 'nestedAcquire', site: siteIn(callback ?? author, inner) });
+  const finding = describeOrder(section, {
+    defect: 'nestedAcquire',
+    site: siteIn(callback ?? author, inner),
+  });
+  section.report(finding, { offence: inner.eventIndex });
 }
 
 /** A `this.method()` under the lock in `(Base) => class extends Base { … }`. The base class may call back into the mixin. */

@@ -75,7 +75,6 @@ function isMeantFor(held: KeyState, command: Command, trace: Trace): boolean {
     );
   // A plain DEL of a similar key may also clear the cache entry that the lock protects.
   return (
-    !trace.stopped &&
     differsInSpelling(key, effect.key) &&
     isSameRequest(command, acquire, trace) &&
     (isSuffixOf(effect.key, key) || isSuffixOf(key, effect.key) || namesLockKey(patternOf(effect.key))) &&

@@ -5,6 +5,7 @@ import { catchAround } from '../../explore/failures.js';
 import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
 import { commandsOfStep } from '../../explore/trace-queries.js';
+import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
@@ -14,7 +15,14 @@ import { errorAt } from '../../models/libraries/lease.js';
 import type { Command } from '../../models/redis/server.js';
 import { ancestorsOf, contains, isInFinally, protectedBlockOf, type Node } from '../../syntax.js';
 import type { LockContext } from '../context.js';
-import { openSection, queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
+import {
+  describeOrder,
+  openSection,
+  queriesUnderLock,
+  reportOrder,
+  siteIn,
+  type Section,
+} from '../section/section.js';
 
 export function checkRejectingRelease(lock: LockContext): void {
   const section = openSection(lock);
@@ -26,8 +34,12 @@ export function checkRejectingRelease(lock: LockContext): void {
   if (!rejectsWhenLost(release)) return;
   checkSecondRelease(section, release);
   if (baselineTrace.plan.failingCall || isSkippedWhenExpired(section, release)) return;
-  if (replacesResult(section, release, owner))
-    reportOrder(section, { defect: 'rejectingRelease', site: ownSite(section, release) });
+  const work = queriesUnderLock(section).map(({ event }) => siteIn(owner, locateEvent(event)));
+  if (work.length === 0 || isPassedToUnreadCode(release, section)) return;
+  const lost = section.replay({ interleaving: { at: release.number, when: 'reportedLost' } });
+  if (!replacesResult(section, release, owner, work, lost)) return;
+  const finding = describeOrder(section, { defect: 'rejectingRelease', site: ownSite(section, release) });
+  section.report(finding, { faulted: lost });
 }
 
 /** True if the holder awaits the release in a `finally`, and no call on the way catches its error. */
@@ -73,17 +85,20 @@ const isSkippedWhenExpired = ({ baselineTrace }: Section, release: Command): boo
 const isExpiration = (value: Value): boolean => value.kind === 'unknown' && value.name === 'expiration';
 
 /** True if the rejection leaves the function that holds the lock, or ends in the handler for a failure of the work. */
-function replacesResult(section: Section, release: Command, owner: Activation): boolean {
-  const work = queriesUnderLock(section).map(({ event }) => siteIn(owner, locateEvent(event)));
-  if (work.length === 0 || isPassedToUnreadCode(release, section)) return false;
-  const lost = section.replay({ interleaving: { at: release.number, when: 'reportedLost' } });
+function replacesResult(
+  section: Section,
+  release: Command,
+  owner: Activation,
+  work: readonly Node[],
+  lost: Trace,
+): boolean {
   const refused = lost.commands[release.number];
   const usual = settledResult(owner);
   // A loop that goes on to its next acquire has survived the rejection.
   const goesOn = lost.commands
     .slice(release.number)
     .some(({ site }) => site === section.keyState.acquire.site);
-  if (!refused || !usual || lost.stopped || goesOn) return false;
+  if (!refused || !usual || lost.run.isStuck || goesOn) return false;
   const result = settledResult(callStack(refused).find(({ callPath }) => callPath === owner.callPath));
   if (!result || result.id === errorAt(release.site).id) return true;
   const handler = catchAround(siteIn(owner, release));

@@ -81,8 +81,7 @@ const listKnownRuns = (path: Section, neighbours: readonly Section[]): Trace[] =
 
 function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outcome[] {
   const held = trace && findKeyStillHeld(trace, path);
-  if (exit && (!trace || (held && trace.run.isTruncated)))
-    return [{ gap: 'exitNotFollowed', path, site: localSiteOf(exit, path) }];
+  if (exit && !trace) return [{ gap: 'exitNotFollowed', path, site: localSiteOf(exit, path) }];
   if (!trace || !held || trace.run.exit || (trace.stopped && !exit)) return [];
   const statement = findOtherExit(trace, held, path) ?? exit;
   // A flipped branch may have guessed the client or the token away, whereas the default path is that of a typical request.
@@ -95,7 +94,15 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
   const mismatch = findMismatch(keyOnPath(trace, held, []), path);
   if (mismatch) return [mismatch];
   if (!statement) return [{ gap: skipsRelease ? 'releaseSkipped' : 'endsHeld', path, site }];
-  return [{ gap: 'endsHeld', path, site, report: describeEarlyExit(statement, trace, path) }];
+  return [
+    {
+      gap: 'endsHeld',
+      path,
+      site,
+      witness: { faulted: trace },
+      report: describeEarlyExit(statement, trace, path),
+    },
+  ];
 }
 
 /** A hook that frees all locks when the process ends does not stand in for the release of a request. */
@@ -138,7 +145,7 @@ const tryAround = (node: Node): Node | undefined =>
 /** @param isOfOtherFile true if the section is that of a helper, whose own file reports a leak */
 function judgeFailure(call: TraceEvent, path: Section, isOfOtherFile: boolean): Outcome[] {
   const failed = replayWithFailure(path, call);
-  if (!failed || failed.baselineTrace.stopped) return [];
+  if (!failed || failed.baselineTrace.run.isStuck) return [];
   const { baselineTrace: trace, uses } = failed;
   if (!trace.run.exit && !commandsWith(uses, 'delete').every(runsAtExit)) return [];
   const basis = trace.run.exit ? null : explainKeptKeyAfterFailure(failed, path);
@@ -187,7 +194,7 @@ function judgeOpenSection({ main: path, paths, neighbours }: Request): Outcome[]
       released && !isReleasedByOthers && losesToken(path, path)
         ? describeKeptOnSuccess(path, released)
         : undefined;
-    return baselineTrace.stopped ? [] : [{ gap: 'endsHeld', path, report }];
+    return baselineTrace.run.isStuck ? [] : [{ gap: 'endsHeld', path, report }];
   }
   const recipient = findRecipient(path);
   if (recipient) return [{ gap: 'handoverNotFollowed', path, site: localSite(locateEvent(recipient)) }];

@@ -1,0 +1,30 @@
+/**
+ * A run that was cut proves no absence: not of a release, of a `clearInterval`, or of the effect of a refusal. This is the one place
+ * that decides so for findings. A checker reports what its runs show, and does not ask whether they were cut.
+ */
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
+import { locateEvent, type Located } from '../../explore/call-stack.js';
+import type { KeyOnPath } from '../../lock/key-on-path.js';
+import { countExactEvents, type Runs } from './runs.js';
+
+/** What a fact says is missing: an `event` of the faulted run, or a `difference` between that run and the usual one. */
+export type Absence = 'difference' | 'event';
+
+/** The last event before the step limit, unless the violation had happened by then. */
+export function findCut(absence: Absence, { usual, faulted, offence, lock }: Runs): Located | undefined {
+  const hasHappened = offence < countExactEvents(faulted);
+  const compared = absence === 'difference' ? [faulted, usual] : [faulted];
+  const cut = hasHappened ? undefined : compared.find(({ run }) => run.isTruncated);
+  if (!cut) return findCutAcquire(lock);
+  const last = cut.events[countExactEvents(cut) - 1];
+  return last ? locateEvent(last) : lock.keyState.acquire;
+}
+
+/** A release is judged without its acquire if that lies elsewhere. But the runs of this file may only have been cut before it. */
+function findCutAcquire({ keyState, traces }: KeyOnPath): Located | undefined {
+  const isCut =
+    isAcquiredElsewhere(keyState) &&
+    traces.some(({ run }) => run.isTruncated) &&
+    traces.every(({ server }) => server.acquired.length === 0);
+  return isCut ? keyState.acquire : undefined;
+}
