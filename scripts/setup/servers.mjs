@@ -1,5 +1,5 @@
 /**
- * Newer servers than the system's own Redis, for the tests: packages of Debian's next release, unpacked into a cache with the
+ * Newer servers than the system's own Redis, for the tests: packages of Debian's development suites, unpacked into a cache with the
  * libraries that they need, not installed.
  */
 import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ const SERVERS = {
   'valkey-9': { package: 'valkey-tools', program: 'valkey-check-rdb', calledAs: 'valkey-server' },
 };
 
-const home = join(cacheFolder('lockproof-servers'), `debian-${SUITE}-${process.arch}-r1`);
+const home = join(cacheFolder('lockproof-servers'), `debian-${SUITE}-${process.arch}-r2`);
 
 /**
  * The program of a server, which takes the arguments of redis-server. On Debian it is fetched where missing.
@@ -73,19 +73,32 @@ export function debianMirror() {
     ?.replace('Debian ', '');
 }
 
-/** Fetches the package lists of Debian's next release into `work`, and returns the options that make apt use them. */
-export function prepareApt(mirror, work) {
+/**
+ * Fetches the package lists of Debian's next release into `work`, and returns the options that make apt use them.
+ * @param {string} [newest] a package to take from `experimental` if that has a newer version
+ */
+export function prepareApt(mirror, work, newest) {
   const [lists, archives] = ['lists', 'archives'].map((name) => join(work, name));
   for (const folder of [join(lists, 'partial'), join(archives, 'partial')])
     mkdirSync(folder, { recursive: true });
   const [sources, status] = [join(work, 'sources.list'), join(work, 'status')];
-  writeFileSync(sources, `deb [signed-by=${KEYRING}] ${mirror} ${SUITE} main\n`);
+  const suites = newest ? [SUITE, 'experimental'] : [SUITE];
+  writeFileSync(
+    sources,
+    suites.map((suite) => `deb [signed-by=${KEYRING}] ${mirror} ${suite} main\n`).join(''),
+  );
+  const preferences = join(work, 'preferences');
+  writeFileSync(
+    preferences,
+    newest ? `Package: ${newest}\nPin: release a=experimental\nPin-Priority: 500\n` : '',
+  );
   writeFileSync(status, '');
   const settings = {
     'Dir::State::Lists': lists,
     'Dir::State::status': status,
     'Dir::Cache': work,
     'Dir::Etc::sourcelist': sources,
+    'Dir::Etc::preferences': preferences,
     'Dir::Etc::sourceparts': '-',
     'Acquire::Languages': 'none',
     'APT::Sandbox::User': 'root',
@@ -97,7 +110,8 @@ export function prepareApt(mirror, work) {
 
 /** Lets apt find the packages with all that they need, for a system that has nothing yet. */
 function unpack(mirror, work) {
-  const options = prepareApt(mirror, work);
+  // DELEX and MSETEX need Redis 8.4.
+  const options = prepareApt(mirror, work, SERVERS['redis-8'].package);
   const [archives, root] = ['archives', 'root'].map((name) => join(work, name));
   const packages = Object.values(SERVERS).map((server) => server.package);
   run('apt-get', [...options, 'install', '--yes', '--download-only', '--no-install-recommends', ...packages]);
