@@ -10,6 +10,7 @@ import type { AnalysisResult } from './checkers/result/findings.js';
 import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/result/summary.js';
 import { checkTwoRequests } from './checkers/spares-successor/two-requests/index.js';
 import { releaseOf } from './checkers/spares-successor/two-requests/verdict.js';
+import { checkUnknownOptions } from './checkers/unknown-options.js';
 import { classifyKeys, isLock, type ClassifiedKey } from './classify/index.js';
 import type { Paths } from './explore/index.js';
 import { withLockBudget } from './explore/path.js';
@@ -63,6 +64,7 @@ function checkEveryPath(keys: readonly ClassifiedKey[], collector: FindingCollec
   const unreleased = findUnreleasedKeys(keys);
   const earlier = collector.sightings.length;
   const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
+  for (const key of [...keys.filter(isLock), ...others]) checkUnknownOptions(contextFor(key));
   checkTwoRequests([...keys.filter(isLock), ...others.filter(releaseOf)].map(contextFor));
   checkOrdering([...keys.filter(isLock), ...others].map(contextFor), unreleased.map(contextFor));
   const reported = new Set(collector.sightings.slice(earlier).map(({ keyState }) => keyState));

@@ -36,6 +36,7 @@ export type { Trace } from './explore/trace.js';
 export type { SourceFile } from './interpreter/files.js';
 export { BASES, type Basis, type BasisName, type GapName } from './knowledge/basis.js';
 export { OBLIGATION_NAMES, OBLIGATIONS, type Obligation } from './knowledge/obligations.js';
+export { parseOptions } from './knowledge/options.js';
 export { isWrittenAsRaw } from './knowledge/command-aliases.js';
 export {
   hasTrait,

@@ -2,10 +2,14 @@
 import type { Value } from '../interpreter/values.js';
 import { commandSpec } from '../knowledge/commands.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
+import { readOptions } from '../models/redis/options.js';
 import { causes, type Command, type Effect, type EffectKind, type KeyState } from '../models/redis/server.js';
 
-export const comparesToken = ({ name, library }: Command): boolean =>
-  library !== null || name === 'eval' || commandSpec(name)?.condition === 'equal';
+/** A DELEX without IFEQ is a plain delete. */
+export const comparesToken = ({ name, library, args }: Command): boolean =>
+  library !== null ||
+  name === 'eval' ||
+  (name === 'delex' ? !!readOptions(name, args).expected : commandSpec(name)?.condition === 'equal');
 
 /** True if a command compared the token and left the key unchanged. */
 export const wasRefused = (command: Command): boolean =>

@@ -120,9 +120,9 @@ const EVALUATORS: Evaluators = {
         result.open ||= from.kind === 'unknown' || (from.kind === 'object' && from.open);
         continue;
       }
-      const name = property.computed
-        ? nameOfKey(yield* evaluate(property.key, scope))
-        : keyName(property.key);
+      const key = property.computed ? yield* evaluate(property.key, scope) : null;
+      const name = key ? nameOfKey(key) : keyName(property.key);
+      if (key?.kind === 'template' && !result.open) (result.keys ??= new Map()).set(name, key);
       const value =
         evaluateLeaf(property.value, scope) ??
         skipSchema(property.value, scope) ??

@@ -1,4 +1,6 @@
 /** The Redis clients, with their packages and spellings, and objects that only look like one. */
+import { commandSpec, TTL_OPTIONS, type CommandKind } from './commands.js';
+import { isKeyword, type Keyword } from './options.js';
 
 /** `lockproof` is no client, but sends commands too. */
 export type ClientLibrary =
@@ -77,17 +79,17 @@ const DIALECTS: Readonly<Record<ClientLibrary, Dialect>> = {
   lockproof: { own: [], providers: ['lockproof'], spellings: [] },
 };
 
-const NAMES = Object.keys(DIALECTS) as ClientLibrary[];
+export const CLIENT_LIBRARIES = Object.keys(DIALECTS) as readonly ClientLibrary[];
 
 /** Empty for a client that is unknown. */
 export const dialectOf = (library: ClientLibrary | null): Partial<Dialect> =>
   library ? DIALECTS[library] : {};
 
 export const libraryOfSpelling = (spelling: Spelling | 'none'): ClientLibrary | null =>
-  NAMES.find((library) => DIALECTS[library].spellings.some((one) => one === spelling)) ?? null;
+  CLIENT_LIBRARIES.find((library) => DIALECTS[library].spellings.some((one) => one === spelling)) ?? null;
 
 export const libraryOfScriptForm = (form: ScriptForm | null): ClientLibrary | null =>
-  NAMES.find((library) => DIALECTS[library].script === form) ?? null;
+  CLIENT_LIBRARIES.find((library) => DIALECTS[library].script === form) ?? null;
 
 /** Null if it is unknown. */
 export function hasBooleanFlags(library: ClientLibrary | null, major: number | null): boolean | null {
@@ -100,33 +102,131 @@ export function hasBooleanFlags(library: ClientLibrary | null, major: number | n
 export const returnsPromises = (library: ClientLibrary | null, major: number | null): boolean =>
   (major ?? Infinity) >= (dialectOf(library).promisesSince ?? 0);
 
-/** A property of SET's options: a keyword by itself, one with a number, a choice of NX or XX, or a unit with a number. */
-type SetOption = { readonly spelling: Spelling } & (
-  { readonly kind: 'amount' | 'flag'; readonly keyword: string } | { readonly kind: 'condition' | 'expiry' }
+/** Version 3 of node-redis takes words, version 4 upper-case options, and version 5 `condition` too. */
+export function spellingsOf(library: ClientLibrary | null, major: number): readonly Spelling[] {
+  const { spellings = [] } = dialectOf(library);
+  if (library !== 'node-redis' || major > 4) return spellings;
+  return major < 4 ? ['positional'] : ['upper'];
+}
+
+/** The commands for which only some clients have a method, each with those packages and their first such major version. */
+const NEWER_METHODS: ReadonlyMap<string, Readonly<Record<string, number>>> = new Map(
+  Object.entries({
+    delex: { ioredis: 6, redis: 5, '@redis/client': 5 },
+    msetex: { ioredis: 5, redis: 5, '@redis/client': 5 },
+    hsetex: { ioredis: 5, redis: 5, '@redis/client': 5, '@valkey/valkey-glide': 2, '@upstash/redis': 1 },
+  }),
 );
 
-const inBothCases = (kind: 'amount' | 'flag', keywords: readonly string[]): [string, SetOption][] =>
+/** An unknown version is taken for a current one. */
+export function hasMethod(client: string, major: number | null, command: string): boolean {
+  const packages = NEWER_METHODS.get(command);
+  const since = packages?.[client.replace(/^(@upstash\/redis)\/.*/, '$1')];
+  return !packages || (since !== undefined && (major ?? since) >= since);
+}
+
+/** A property of a client's options. */
+type OptionProperty = { readonly spelling: Spelling } & (
+  | /** A keyword with a number, or by itself. */
+    { readonly kind: 'amount' | 'flag'; readonly keyword: string }
+    /** A choice of keywords. A comparison finds its value in the property `operand`. */
+  | { readonly kind: 'condition'; readonly operand?: string }
+  | { readonly kind: 'operand'; readonly of: string }
+  /** A unit with a number, or an option of the client that the server never sees. */
+  | { readonly kind: 'expiry' | 'ignored' }
+  | { readonly kind: 'nested'; readonly properties: OptionProperties }
+);
+
+export type OptionProperties = ReadonlyMap<string, OptionProperty>;
+
+type Row = [name: string, property: OptionProperty];
+
+const inBothCases = (kind: 'amount' | 'flag', keywords: readonly string[]): Row[] =>
   keywords.flatMap((keyword) => [
     [keyword, { kind, keyword, spelling: 'upper' }],
     [keyword.toLowerCase(), { kind, keyword, spelling: 'lower' }],
   ]);
 
-export const SET_OPTIONS: ReadonlyMap<string, SetOption> = new Map([
+const comparing = (name: string, operand: string, spelling: Spelling): Row[] => [
+  [name, { kind: 'condition', operand, spelling }],
+  [operand, { kind: 'operand', of: name, spelling }],
+];
+
+const AMOUNTS = inBothCases('amount', [...TTL_OPTIONS]);
+const CONDITION = comparing('condition', 'matchValue', 'condition');
+const MODE: Row = ['mode', { kind: 'condition', spelling: 'condition' }];
+const EXPIRATION: Row = ['expiration', { kind: 'expiry', spelling: 'condition' }];
+const EXPIRY: Row = ['expiry', { kind: 'expiry', spelling: 'glide' }];
+const DECODER: Row = ['decoder', { kind: 'ignored', spelling: 'glide' }];
+
+export const SET_OPTIONS: OptionProperties = new Map([
   ...inBothCases('flag', ['NX', 'XX', 'GET']),
-  ...inBothCases('amount', ['EX', 'PX', 'EXAT', 'PXAT']),
+  ...AMOUNTS,
   ['KEEPTTL', { kind: 'flag', keyword: 'KEEPTTL', spelling: 'upper' }],
   ['keepTtl', { kind: 'flag', keyword: 'KEEPTTL', spelling: 'lower' }],
-  ['condition', { kind: 'condition', spelling: 'condition' }],
-  ['expiration', { kind: 'expiry', spelling: 'condition' }],
-  ['conditionalSet', { kind: 'condition', spelling: 'glide' }],
-  ['expiry', { kind: 'expiry', spelling: 'glide' }],
+  ...CONDITION,
+  EXPIRATION,
+  ...comparing('conditionalSet', 'comparisonValue', 'glide'),
+  EXPIRY,
   ['returnOldValue', { kind: 'flag', keyword: 'GET', spelling: 'glide' }],
+  DECODER,
 ]);
 
-/** The keyword for the value of a `condition` option, such as GLIDE's `onlyIfDoesNotExist`. */
-export function keywordOfCondition(condition: string): 'NX' | 'XX' | null {
-  if (/^nx$|notexist/i.test(condition)) return 'NX';
-  return /^xx$|onlyifexists/i.test(condition) ? 'XX' : null;
+const UPSTASH_EXPIRATION: OptionProperties = new Map([
+  ...AMOUNTS,
+  ['keepttl', { kind: 'flag', keyword: 'KEEPTTL', spelling: 'lower' }],
+]);
+
+/** Upstash takes these before the fields. */
+export const UPSTASH_HSETEX: OptionProperties = new Map([
+  ['conditional', { kind: 'condition', spelling: 'lower' }],
+  ['expiration', { kind: 'nested', properties: UPSTASH_EXPIRATION, spelling: 'lower' }],
+]);
+
+const PROPERTIES: ReadonlyMap<string, OptionProperties> = new Map(
+  Object.entries<Row[]>({
+    delex: CONDITION,
+    msetex: [MODE, EXPIRATION],
+    hsetex: [MODE, EXPIRATION, ['fieldConditionalChange', { kind: 'condition', spelling: 'glide' }], EXPIRY],
+    getex: [...AMOUNTS, ...inBothCases('flag', ['PERSIST']), EXPIRY, DECODER],
+    scan: inBothCases('amount', ['MATCH', 'TYPE']),
+  }).map(([command, rows]) => [command, new Map(rows)]),
+);
+
+const PROPERTIES_OF_KIND: Readonly<Partial<Record<CommandKind, OptionProperties>>> = {
+  write: SET_OPTIONS,
+  expire: new Map([['expireOption', { kind: 'condition', spelling: 'glide' }]]),
+};
+
+const NO_PROPERTIES: OptionProperties = new Map();
+
+/** The properties that some client reads in the options of a command. */
+export const propertiesOf = (command: string): OptionProperties =>
+  PROPERTIES.get(command) ?? PROPERTIES_OF_KIND[commandSpec(command)?.kind ?? 'data'] ?? NO_PROPERTIES;
+
+/** GLIDE's values and the members of its enums, in upper case and without underscores. The other clients use the keywords. */
+const CHOICES: ReadonlyMap<string, Keyword> = new Map(
+  Object.entries<Keyword>({
+    ONLYIFEXISTS: 'XX',
+    ONLYIFEQUAL: 'IFEQ',
+    ONLYIFNONEEXIST: 'FNX',
+    ONLYIFALLEXIST: 'FXX',
+    HASNOEXPIRY: 'NX',
+    HASEXISTINGEXPIRY: 'XX',
+    NEWEXPIRYGREATERTHANCURRENT: 'GT',
+    NEWEXPIRYLESSTHANCURRENT: 'LT',
+    SECONDS: 'EX',
+    MILLISECONDS: 'PX',
+    UNIXSECONDS: 'EXAT',
+    UNIXMILLISECONDS: 'PXAT',
+    KEEPEXISTING: 'KEEPTTL',
+  }),
+);
+
+/** The keyword for the value of a `condition` or the `type` of an expiry. `onlyIfDoesNotExist` and a wrapper's `ifNotExists` are NX. */
+export function keywordOfChoice(choice: string): Keyword | undefined {
+  const word = choice.toUpperCase().replaceAll('_', '');
+  return isKeyword(word) ? word : word.includes('NOTEXIST') ? 'NX' : CHOICES.get(word);
 }
 
 export function packagesOf(library: ClientLibrary): string[] {
@@ -135,7 +235,7 @@ export function packagesOf(library: ClientLibrary): string[] {
 }
 
 const LIBRARIES: ReadonlyMap<string, ClientLibrary> = new Map(
-  NAMES.flatMap((library) => packagesOf(library).map((name) => [name, library] as const)),
+  CLIENT_LIBRARIES.flatMap((library) => packagesOf(library).map((name) => [name, library] as const)),
 );
 
 export const libraryOfPackage = (name: string): ClientLibrary | null => LIBRARIES.get(name) ?? null;
@@ -145,6 +245,35 @@ export function isClientPackage(name: string): boolean {
   const library = libraryOfPackage(name);
   return library ? DIALECTS[library].own.includes(name) : name === 'redis-py';
 }
+
+/** A package that makes a client for its own work, and also hands it out. */
+export interface Carrier {
+  readonly name: string;
+  /** The first major version that the row describes. */
+  readonly since?: number;
+  readonly library: ClientLibrary;
+  /** For a store, the members that give its client. Its other objects have look-alike methods such as `set`. */
+  readonly members?: readonly string[];
+  /** The libraries whose client it takes in place of its own. Its adapter for them drops NX in any spelling, and has no `eval`. */
+  readonly alsoWraps?: readonly ClientLibrary[];
+}
+
+/** Of two rows of a package, the newer comes first. */
+export const CARRIERS: readonly Carrier[] = [
+  { name: 'bullmq', since: 5, library: 'ioredis', alsoWraps: ['node-redis', 'glide', 'bun'] },
+  { name: 'bullmq', library: 'ioredis' },
+  { name: 'bull', library: 'ioredis' },
+  {
+    name: '@keyv/redis',
+    since: 4,
+    library: 'node-redis',
+    members: ['client', 'getClient', 'createClient', 'createCluster', 'createSentinel'],
+  },
+  { name: '@keyv/redis', library: 'ioredis', members: ['redis'] },
+  { name: '@keyv/valkey', library: 'ioredis', members: ['redis'] },
+  { name: 'cache-manager-redis-yet', library: 'node-redis', members: ['client'] },
+  { name: 'cache-manager-ioredis-yet', library: 'ioredis', members: ['client'] },
+];
 
 /** Platforms whose Redis has no EVAL, by their packages. Reddit's Devvit offers only WATCH. */
 export const PLATFORMS_WITHOUT_SCRIPTS: readonly string[] = [

@@ -21,12 +21,12 @@ export type CommandKind =
 export interface CommandSpec {
   readonly kind: CommandKind;
   /** Which arguments are keys; by default only the first. */
-  readonly keys?: 'all' | 'pairs' | 'none';
+  readonly keys?: 'all' | 'pairs' | 'countedPairs' | 'none';
   /** Set for a command outside the model that changes nothing. */
   readonly onlyReads?: true;
   readonly valueAt?: number;
   readonly ttl?: { readonly at: number; readonly unit: 'EX' | 'PX' | 'EXAT' | 'PXAT' };
-  /** The command acts only if the key is absent, or holds a given value. */
+  /** The command acts only if the key is absent, or holds a given value. For DELEX, that depends on its options. */
   readonly condition?: 'absent' | 'equal';
   /** `flag` is 1 or 0, which some clients convert to a boolean. `value` is stored content, or nil. */
   readonly reply?: 'status' | 'flag' | 'count' | 'value' | 'values';
@@ -44,6 +44,7 @@ const MODELLED = {
   getset: { kind: 'write', valueAt: 1, reply: 'value' },
   mset: { kind: 'write', keys: 'pairs', reply: 'status' },
   msetnx: { kind: 'write', keys: 'pairs', condition: 'absent', reply: 'flag' },
+  msetex: { kind: 'write', keys: 'countedPairs', valueAt: 2, reply: 'count' },
   del: { kind: 'delete', keys: 'all', reply: 'count' },
   unlink: { kind: 'delete', keys: 'all', reply: 'count' },
   getdel: { kind: 'delete', reply: 'value' },
@@ -85,6 +86,7 @@ const COMMANDS: ReadonlyMap<string, CommandSpec> = new Map(
     ...each('hlen strlen', { kind: 'lookup', reply: 'count', onlyReads: true }),
     type: { kind: 'lookup', reply: 'status', onlyReads: true },
     hsetnx: { kind: 'data', condition: 'absent', reply: 'flag' },
+    hsetex: { kind: 'data', reply: 'count' },
     ...each('srem zrem', { kind: 'data', reply: 'flag' }),
     ...each('hmset lset ltrim rename restore', { kind: 'data', reply: 'status' }),
     lindex: { kind: 'data', reply: 'value', onlyReads: true },

@@ -11,7 +11,7 @@ import { defineFact } from './text-facts.js';
  * literal and looks behind only after a match.
  */
 const LOCK =
-  /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent|Missing)(?:[(:<]|(?<=set\w+)\w+[(<])/;
+  /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|ONLY_IF_NONE_EXIST|redis\.p?call|[iI]f(?:NotExists?|Absent|Missing)(?:[(:<]|(?<=set\w+)\w+[(<])/;
 
 /** The opening parenthesis of a call, with the type arguments in front of it. */
 export const OPEN_CALL = String.raw`(?:<[^()\n]{1,80}>)?\(`;
@@ -74,7 +74,7 @@ const mayAcquire = (text: string): boolean =>
   (CONDITIONAL.test(text) && !isClientAdapter(text)) ||
   (DELETE.test(text) && (guardsWithFlag(text) || COMPARED_THEN_DELETED.test(text)));
 
-const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:${SET_IF_MISSING}\w*[(<]|nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY_NAMES})`;
+const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:${SET_IF_MISSING}\w*[(<]|f?nx\b|[hm]?setnx|onlyIfDoesNotExist|only_if_none_exist|${LIBRARY_NAMES})`;
 
 /** Releases, renewals, and calls that can be wrong by themselves. */
 const OPERATION = new RegExp(

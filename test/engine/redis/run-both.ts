@@ -51,15 +51,22 @@ export async function runForReal(program: string, redis: Redis): Promise<readonl
   return (await make()(redis)).map(withoutErrors);
 }
 
-export function simulate(program: string): Value {
-  const ast = linkParents(parse(program, { range: true, loc: true }) as Program);
-  const context = createContext(ast, { path: 'main.js', resolve: () => null, names: NO_NAMES });
+export const simulate = (program: string): Value => runInModel(program).result;
+
+/** @param majors the installed versions of the packages that the program imports */
+export function runInModel(
+  program: string,
+  majors: Readonly<Record<string, number>> = {},
+): { result: Value; hasUnknownOption: boolean } {
+  const ast = linkParents(parse(program, { range: true, loc: true, sourceType: 'module' }) as Program);
+  const context = createContext(ast, { path: 'main.js', resolve: () => null, names: NO_NAMES, majors });
   const [entry] = findEntries(startRun(context, { steps: [] }).module, scanOf(context).lockFunctions);
   if (!entry) throw new Error('the program leads to no Redis');
-  const { stepResults, stopped } = execute(context, { steps: [{ entry }] });
+  const { stepResults, stopped, commands } = execute(context, { steps: [{ entry }] });
   const [stage] = stepResults;
   if (!stage) throw new Error(stopped ?? 'it did not end');
-  return stage.result;
+  const hasUnknownOption = commands.some(({ effects }) => effects.some((effect) => effect.hasUnknownOption));
+  return { result: stage.result, hasUnknownOption };
 }
 
 /** The simulated replies beside the real ones; what is unknown takes any time to live for its real value. */

@@ -41,8 +41,10 @@ export function checkIgnoredLoss(lock: KeyContext): void {
   const noticed = new Set<string>();
   for (const use of uses) {
     const { command } = use;
-    if (!comparesToken(command) || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState))
-      continue;
+    // The scenarios of a hold or a leadership judge their SET with IFEQ.
+    const isGuarded =
+      comparesToken(command) || (lock.lifetime === 'section' && command.ownerChecks.length > 0);
+    if (!isGuarded || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState)) continue;
     const renews = hasEffect(use, 'extend') && !isCountedRelease(command, traces);
     if (renews ? startsCooldown(use, lock) : !needsResult(command, lock)) continue;
     // A loop or a timer repeats a renewal, and reacts to a loss in the same way each time.
@@ -50,7 +52,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     if (renews && noticed.has(place)) continue;
     const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
     const refused = lost.commands[command.number];
-    if (!refused || !wasRefused(refused)) continue;
+    if (!refused || causes(refused, 'delete', 'extend')) continue;
     const isIgnored = renews
       ? !reactsToLoss(lost, command, lock) && !isNoticedByOwnerCheck(command, lock)
       : describeEvents(baselineTrace) === describeEvents(lost);

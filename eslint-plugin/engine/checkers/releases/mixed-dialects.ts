@@ -12,9 +12,9 @@ export function checkMixedDialects({ keyState, uses, baselineTrace, restOn }: Lo
   if (dialect && other) restOn('mixedDialects', localSite(other.command));
 }
 
-/** How a SET passes its NX, or an EVAL its keys. Null for any other call. */
+/** How a SET passes its NX, an EVAL its keys, or a DELEX its condition. Null for any other call. */
 function dialectOf({ site, written }: Command): 'options' | 'words' | null {
   const method = site.type === 'CallExpression' ? calledName(site) : '';
-  const given = method === 'set' ? written[2] : method === 'eval' ? written[1] : undefined;
+  const given = method === 'set' ? written[2] : /^(?:eval|delex)$/i.test(method) ? written[1] : undefined;
   return given?.kind === 'object' ? 'options' : given?.kind === 'constant' ? 'words' : null;
 }

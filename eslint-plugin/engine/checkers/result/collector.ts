@@ -14,6 +14,7 @@ import type { KeyContext, Report } from '../context.js';
 import { findGuess } from '../guesses/index.js';
 import type { LifeOf } from '../lifetime/index.js';
 import { isTokenAdvice } from '../../lock/token-sources.js';
+import { findUnknownOption } from '../unknown-options.js';
 import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
 
@@ -84,7 +85,9 @@ export class FindingCollector {
       skips: lifetime === 'section' ? this.skips : new Set([...this.skips, ...listExcused(key)]),
       report: (report, witness) => {
         const { defect, faultTrace } = report;
-        const guess = findGuess(defect, key, { ...(faultTrace && { faulted: faultTrace }), ...witness });
+        const guess =
+          findUnknownOption(report, key) ??
+          findGuess(defect, key, { ...(faultTrace && { faulted: faultTrace }), ...witness });
         this.observer?.onReport(key.keyState, report, guess);
         if (guess) restOn(guess.name, guess.site);
         else this.add(toFinding(report, key, key.verdict));

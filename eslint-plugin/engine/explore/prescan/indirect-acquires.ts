@@ -72,5 +72,7 @@ function hasAcquiringScript(node: Node): boolean {
   const text = literalTextOf(node);
   if (text === '') return !isFunction(node) && childrenOf(node).some(hasAcquiringScript);
   const words = text.toLowerCase().split(/\W/);
-  return words.includes('setnx') || (words.includes('set') && words.includes('nx')) || mayAcquireInLua(text);
+  const hasOption =
+    words.some((word) => /^(?:set|[hm]setex)$/.test(word)) && words.some((word) => /^f?nx$/.test(word));
+  return words.includes('setnx') || hasOption || mayAcquireInLua(text);
 }

@@ -91,9 +91,9 @@ function passesScript(call: TSESTree.CallExpression): boolean {
 
 const isScriptName = words('lua|script');
 
-/** Only beside HSETNX can an HDEL release a lock. */
+/** Only beside HSETNX or HSETEX can an HDEL release a lock. */
 const setsFieldOnce = (program: Program): boolean =>
-  [...identifiersIn(program)].some((name) => canonicalName(name) === 'hsetnx');
+  [...identifiersIn(program)].some((name) => /^hset[en]x$/.test(canonicalName(name)));
 
 function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRoles): CallRole {
   const named = own.get(name);
@@ -102,6 +102,7 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   if (name === 'promisify' || name === 'bind') return roleOfMethod(call);
   const delegated = delegatedMethod(call);
   if (delegated !== null) return roleOfName(delegated);
+  if (takesField(call, name)) return 'acquire';
   if (sendsDataCommand(call)) return null;
   const { length } = call.arguments;
   if (LIBRARY_ACQUIRES.has(name) || isWrapperAcquireName(name)) return 'acquire';
@@ -139,6 +140,11 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
       return roleOfName(name);
   }
 }
+
+/** True for HSETEX with FNX, as a method or as a raw command. */
+const takesField = (call: TSESTree.CallExpression, name: string): boolean =>
+  [name, firstWord(call) ?? ''].some((word) => canonicalName(word) === 'hsetex') &&
+  call.arguments.some(mentionsNx);
 
 /** True if the next statement sets a TTL. */
 function precedesExpire(call: Node): boolean {
@@ -199,7 +205,9 @@ export function isVisibleAcquire(call: TSESTree.CallExpression, name: string): b
 }
 
 export const mentionsNx = (code: Node): boolean =>
-  someOwnNode(code, (node) => /^(?:nx|onlyIfDoesNotExist)$/i.test(propertyName(node) ?? ''));
+  someOwnNode(code, (node) =>
+    /^(?:f?nx|onlyIfDoesNotExist|only_if_none_exist)$/i.test(propertyName(node) ?? ''),
+  );
 
 export const setsIfAbsent = (call: Node, name = calledName(call)): boolean =>
   call.type === 'CallExpression' &&

@@ -2,6 +2,7 @@
 import { PathCondition } from '../../interpreter/path-condition.js';
 import { constant, unknown, type Unknown, type Value } from '../../interpreter/values.js';
 import { commandSpec, TTL_OPTIONS, type CommandSpec } from '../../knowledge/commands.js';
+import { comparisonOf, parseOptions } from '../../knowledge/options.js';
 import { callArguments, type Call, type Range } from '../ast.js';
 import type { ScriptError } from '../interpreter/errors.js';
 import type { ScriptHost } from '../interpreter/script.js';
@@ -99,15 +100,15 @@ export class ScriptPath implements ScriptHost {
 
   send(command: string, args: readonly Value[], range: Range, call: Call): Value {
     const spec = commandSpec(command.toLowerCase());
-    const [key] = args;
+    const key = args[spec?.keys === 'countedPairs' ? 1 : 0];
     const id = `${command}#${++this.replies}`;
     if (!spec || !key) return unknown(id, 'result');
     if (spec.kind === 'data' || spec.kind === 'increment') this.dataKeys.add(key.id);
-    const options = readOptions(spec, args);
+    const options = readOptions(command.toLowerCase(), spec, args);
     for (const [index, each] of (spec.keys === 'all' ? args : [key]).entries()) {
       const mode = this.modeOf(spec, each, args, options);
       if (!mode) continue;
-      const node = callArguments(call).at(index - args.length);
+      const node = callArguments(call).at(args.indexOf(each, index) - args.length);
       const variable = node?.type === 'Identifier' ? node.name : '';
       const depth = this.decisions.length;
       this.mutations.push({
@@ -164,19 +165,19 @@ type Options = Readonly<
   Record<'acquires' | 'compares' | 'isConditional' | 'returnsOld' | 'setsTtl', boolean>
 >;
 
-function readOptions({ kind, keys, condition, valueAt, ttl }: CommandSpec, args: readonly Value[]): Options {
-  const rest = keys ? [] : args.slice(Math.max(valueAt ?? 0, ttl?.at ?? 0) + 1);
-  const words = rest.map((arg) => (arg.kind === 'constant' ? String(arg.value).toUpperCase() : ''));
-  const isWrite = kind === 'write';
+const wordOf = (arg: Value | undefined): string =>
+  arg?.kind === 'constant' ? String(arg.value).toUpperCase() : '';
+
+function readOptions(name: string, spec: CommandSpec, args: readonly Value[]): Options {
+  const { condition, expiry, reply, unread } = parseOptions(name, args, wordOf);
+  const comparison = comparisonOf(condition?.keyword);
+  const isNx = condition?.keyword === 'NX';
   return {
-    acquires: condition === 'absent' || (isWrite && words.includes('NX')),
-    compares:
-      (condition === 'equal' && isToken(rest[0])) ||
-      words.some((word, index) => /^IFD?EQ$/.test(word) && isToken(rest[index + 1])),
-    isConditional: words.some(
-      (word, index) => /^(?:IF|NX$|$)/.test(word) && !TTL_OPTIONS.has(words[index - 1] ?? ''),
-    ),
-    returnsOld: isWrite && words.includes('GET'),
-    setsTtl: !!ttl || words.some((word) => TTL_OPTIONS.has(word)),
+    acquires: spec.condition === 'absent' || (spec.kind === 'write' && isNx),
+    compares: comparison?.actsIf === 'equal' && isToken(condition?.operand),
+    // IFNE lets the command change the key of every other holder.
+    isConditional: isNx || comparison?.actsIf === 'equal' || unread.length > 0,
+    returnsOld: !!reply,
+    setsTtl: !!spec.ttl || TTL_OPTIONS.has(expiry?.keyword ?? ''),
   };
 }

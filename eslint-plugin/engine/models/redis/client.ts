@@ -23,17 +23,15 @@ import { deliverReply, endsWithCallback, type Send } from './delivery.js';
 import {
   delegatedMethod,
   hasCustomNxOption,
-  hasNxOption,
   readEval,
   readKeys,
   readRaw,
   unwrapCommandObject,
-  wireArguments,
   type ScriptCall,
 } from './arguments.js';
 import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
 import { executeCommand } from './commands.js';
-import { FieldLocks } from './field-lock.js';
+import { FieldLocks, type KeyCommand } from './field-lock.js';
 import { isListedByGlob } from './keys.js';
 import { isOfOtherStore, isOtherReceiver } from './receivers.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
@@ -41,6 +39,7 @@ import { readRest, responseWith, REST_CLIENT, splitPipeline } from './rest.js';
 import { globOf, listsStrings, streamOf } from './scans.js';
 import { runOnServer, type Scripts } from './scripts.js';
 import type { Command, Server } from './server.js';
+import { hasNxOption, readSpelling } from './spellings.js';
 
 /** Commands that wait for `exec()`. */
 interface Batch {
@@ -141,11 +140,11 @@ export class Clients {
 
   /** A client's loop around SCAN. It is left to count as external work unless it would find a key of this run. */
   private scanAll(call: ExternalCall): Value | undefined {
-    const options = wireArguments('scan', call.args);
+    const options = readSpelling('scan', call.args).args;
     const glob = globOf(options);
     if (!listsStrings(options) || !this.server.keyStates.some(({ key }) => isListedByGlob(glob, key)))
       return undefined;
-    const keys = this.dispatch('keys', [glob], call);
+    const keys = this.dispatch({ name: 'keys', args: [glob] }, call);
     if (call.name === 'scanStream') return streamOf(keys);
     // Since version 5, node-redis yields batches instead of single keys.
     return (this.majors.redis ?? 0) >= 5 ? listOf(`batches of ${keys.id}`, [keys]) : keys;
@@ -243,14 +242,20 @@ export class Clients {
           : { keys: args.slice(0, script.keys), args: args.slice(script.keys) };
       return () => this.run({ script: script.text, ...keys }, call);
     }
-    if (isRawMethod(method) || (args[0]?.kind === 'constant' && namesCommand(args[0].value, method))) {
+    const { activation } = call.scope;
+    if (isRawMethod(method) || startsWithCommand(method, args, self)) {
       const raw = readRaw(unwrapCommandObject(args, call.site));
-      return raw && (isModelledCommand(raw.name) || raw.name.startsWith('eval'))
-        ? () => this.dispatch(raw.name, raw.args, sentBy(raw.name, call))
+      if (!raw) return undefined;
+      const sent = this.fieldLocks.asCommandOnLease(raw.name, raw.args, activation) ?? raw;
+      return isModelledCommand(sent.name) || sent.name.startsWith('eval')
+        ? () => this.dispatch(sent, sentBy(raw.name, call))
         : undefined;
     }
-    const onField = this.fieldLocks.asKeyCommand(name, args, call.scope.activation);
-    if (onField) return () => this.dispatch(onField.name, onField.args, call);
+    const hsetex = name === 'hsetex' ? readSpelling(name, args, this.kindOf(self)) : null;
+    const onField = this.fieldLocks.asKeyCommand(name, hsetex?.args ?? args, activation);
+    if (onField)
+      return () =>
+        this.dispatch(hsetex?.hasUnknownOption ? { ...onField, hasUnknownOption: true } : onField, call);
     if (!isModelledCommand(name) && !/^eval(?:sha)?$/.test(name)) return undefined;
     if (isOfOtherStore(name, call.callee, args)) return undefined;
     if (self && (name === 'setnx' || hasNxOption(args))) this.proven.add(self.id);
@@ -261,19 +266,29 @@ export class Clients {
     )
       return undefined;
     if (name === 'set' && hasCustomNxOption(args))
-      return () => this.dispatch('setnx', [...args.slice(0, 2), UNKNOWN_TTL], call);
-    return () => this.dispatch(name, args, call);
+      return () => this.dispatch({ name: 'setnx', args: [...args.slice(0, 2), UNKNOWN_TTL] }, call);
+    return () => this.dispatch({ name, args }, call, this.kindOf(self));
   }
 
-  private dispatch(name: string, args: readonly Value[], call: ExternalCall): Value {
+  /** @param spelledFor the client whose own method is called; null if the arguments have the server's form */
+  private dispatch(sent: KeyCommand, call: ExternalCall, spelledFor: ClientVersion | null = null): Value {
+    const { name, args, onField } = sent;
     if (name.startsWith('eval')) {
       const read = readEval(args);
       if (read) return this.run({ ...read, script: this.scripts.textOf(read.script) }, call);
     }
-    const command = this.begin({ ...call, name, args: wireArguments(name, args) });
+    const spelled = readSpelling(name, args, spelledFor);
+    const command = this.begin({ ...call, name, args: spelled.args });
+    if (onField) command.onField = onField;
     const { run } = call.scope;
-    const raw = executeCommand(name, command.args, { server: this.server, command, range: null });
-    const [, stored] = command.args;
+    const hasUnknownOption = spelled.hasUnknownOption || !!sent.hasUnknownOption;
+    const raw = executeCommand(
+      name,
+      command.args,
+      { server: this.server, command, range: null },
+      { hasUnknownOption },
+    );
+    const stored = command.args[name === 'msetex' ? 2 : 1];
     // A generated token is never empty.
     if (stored?.kind === 'unknown' && stored.origin === 'result') run.assume(stored);
     // The value of a held key is never empty.
@@ -288,9 +303,17 @@ export class Clients {
 
   private run(script: ScriptCall, call: ExternalCall): Value {
     const command = this.begin({ ...call, name: 'eval', args: [...script.keys, ...script.args] });
-    const raw = runOnServer(script, this.server, command);
+    const raw = runOnServer(script, this.server, command, this.fieldLocks);
     return (command.reply = replyOf(command, raw, this.kindOf(call.self)));
   }
+}
+
+/** True for a wrapper's `send('SET', …)`, and for Upstash's `exec(['SET', …])`. */
+function startsWithCommand(method: string, [first]: readonly Value[], self: Value | null): boolean {
+  if (method !== 'exec' || first?.kind !== 'list')
+    return first?.kind === 'constant' && namesCommand(first.value, method);
+  const [word] = first.items;
+  return word?.kind === 'constant' && (packageOf(self) !== null || namesCommand(word.value, method));
 }
 
 /** True for the `watch` of `const transaction = await redis.watch(key)`, if `transaction.multi()` follows. */

@@ -13,16 +13,16 @@ import {
   type Value,
 } from '../../interpreter/values.js';
 import {
+  commandsOfKind,
   commandSpec,
   isModelledCommand,
-  TTL_OPTIONS,
   type ModelledCommand,
 } from '../../knowledge/commands.js';
 import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
 import { raiseReplyError } from '../../lua/reply-error.js';
-import { TTL_OF_UNKNOWN_UNIT, wordOf } from './arguments.js';
 import { patternOf } from './keys.js';
+import { readOptions, type CommandOptions } from './options.js';
 import { globOf, keysLike, listsStrings } from './scans.js';
 import type { Command, Effect, KeyState, Server, Ttl } from './server.js';
 
@@ -32,7 +32,8 @@ export interface CommandContext {
   readonly range: Effect['range'];
 }
 
-type Handler = (args: readonly Value[], context: CommandContext) => Value;
+/** @param operands the arguments before the options */
+type Handler = (operands: readonly Value[], context: CommandContext, options: CommandOptions) => Value;
 
 const OK = constant('OK');
 const ONE = constant(1);
@@ -44,65 +45,40 @@ const stored = (value: Value = NULL): Value =>
     ? concat([value, constant('')])
     : unwrapTemplate(value);
 
-interface SetOptions {
-  condition?: 'nx' | 'xx';
-  /** IFEQ: only if this is stored. */
-  expected?: Value | undefined;
-  /** GET: return the old value. */
-  get?: boolean;
-  /** EX, PX … */
-  expiry?: Ttl | undefined;
-}
-
-function readOptions(words: readonly Value[]): SetOptions {
-  const options: SetOptions = {};
-  const [only] = words;
-  // A wrapper's `cache.set(key, value, 30)` has a TTL of unknown unit.
-  if (words.length === 1 && only?.kind === 'constant' && typeof only.value === 'number')
-    return { expiry: { unit: '', value: only } };
-  for (let index = 0; index < words.length; index++) {
-    const name = wordOf(words[index]);
-    if (name === 'NX' || name === 'XX') {
-      if (options.condition) raiseReplyError(constant('ERR syntax error'));
-      options.condition = name === 'NX' ? 'nx' : 'xx';
-    } else if (name === 'GET') options.get = true;
-    else if (name === 'IFEQ') options.expected = words[++index];
-    else if (words[index] === TTL_OF_UNKNOWN_UNIT)
-      options.expiry = { unit: '', value: words[++index] ?? NULL };
-    else if (TTL_OPTIONS.has(name) || name === 'KEEPTTL')
-      options.expiry = { unit: name, value: name === 'KEEPTTL' ? NULL : (words[++index] ?? NULL) };
-  }
-  return options;
-}
-
 /** True if the key holds the expected value. */
-export const holdsValue = (
-  keyState: KeyState,
-  expected: Value,
-  { server, command }: CommandContext,
-): boolean => {
-  const [seen, offered] = [server.valueSeenBy(command, keyState), stored(expected)];
-  if (server.showsOwnValue(command, keyState)) command.ownerChecks.push({ keyState, stored: seen, offered });
-  const same = equal(seen, offered);
+export const holdsValue = (keyState: KeyState, expected: Value, context: CommandContext): boolean => {
+  const { server, command } = context;
+  if (server.showsOwnValue(command, keyState))
+    command.ownerChecks.push({ keyState, stored: keyState.value, offered: stored(expected) });
+  return isStored(keyState, expected, context);
+};
+
+function isStored(keyState: KeyState, expected: Value, { server, command }: CommandContext): boolean {
+  const same = equal(server.valueSeenBy(command, keyState), stored(expected));
   // An unknown token from the caller is assumed to be the one that the acquire stored.
   return (
     same ??
     (keyState.holder === command.activation.request &&
       command.activation.run.decide(unknown(`${keyState.value.id}=${expected.id}`, 'computed'), true))
   );
-};
+}
 
-function set(key: Value, value: Value, options: SetOptions, context: CommandContext): Value {
+/** True if the key's state lets a command with these options act. IFNE is no owner check, so it is not recorded as one. */
+function meetsCondition(
+  keyState: KeyState | null,
+  { condition, expected, excluded }: CommandOptions,
+  context: CommandContext,
+): boolean {
+  if (condition) return (keyState === null) === (condition === 'nx');
+  if (expected) return !!keyState && holdsValue(keyState, expected, context);
+  return !excluded || !keyState || !isStored(keyState, excluded, context);
+}
+
+function set(key: Value, value: Value, options: CommandOptions, context: CommandContext): Value {
   const { server, command, range } = context;
   const keyState = server.findContended(command, key, value);
   const old = keyState?.value ?? NULL;
-  const refused =
-    options.condition === 'nx'
-      ? keyState !== null
-      : options.condition === 'xx'
-        ? keyState === null
-        : !!options.expected && (!keyState || !holdsValue(keyState, options.expected, context));
-  if (refused) {
+  if (!meetsCondition(keyState, options, context)) {
     server.recordEffect(command, keyState ? 'refused' : 'miss', key, keyState, range);
     return options.get ? old : NULL;
   }
@@ -147,10 +123,10 @@ function isReleaseByOverwrite({ ttl: held, value: token }: KeyState, value: Valu
   return isImmediate(ttl) || (isOtherFlag && ttl.unit === 'EX' && stored(ttl.value).id === '"1"');
 }
 
-function remove(key: Value, context: CommandContext, expected?: Value): boolean {
+function remove(key: Value, context: CommandContext, options: CommandOptions = {}): boolean {
   const { server, command, range } = context;
   const keyState = server.find(key);
-  if (!keyState || (expected && !holdsValue(keyState, expected, context))) {
+  if (!keyState || !meetsCondition(keyState, options, context)) {
     server.recordEffect(command, 'miss', key, keyState ?? server.releasedAt(key), range);
     return false;
   }
@@ -159,27 +135,25 @@ function remove(key: Value, context: CommandContext, expected?: Value): boolean 
   return true;
 }
 
-const removeIf: Handler = ([key = NULL, ...rest], context) =>
-  remove(key, context, rest.at(-1)) ? ONE : ZERO;
+const removeIf: Handler = ([key = NULL], context, options) => (remove(key, context, options) ? ONE : ZERO);
 
 const removeAll: Handler = (keys, context) =>
   constant(keys.map((key) => remove(key, context)).filter(Boolean).length);
 
 const extend =
   (unit: string): Handler =>
-  ([key = NULL, length = NULL, condition], context) => {
+  ([key = NULL, length = NULL], context, { condition, length: bound }) => {
     const { server, command, range } = context;
     const keyState = server.find(key);
-    const word = wordOf(condition);
-    if (!keyState || (keyState.expires ? word === 'NX' : word === 'XX' || word === 'GT')) {
+    if (!keyState || (keyState.expires ? condition === 'nx' : condition === 'xx' || bound === 'GT')) {
       server.recordEffect(command, 'miss', key, keyState, range);
       return ZERO;
     }
     const isOver = length.kind === 'constant' && Number(length.value) <= 0;
-    if (isOver || (keyState.expires && !word && isImmediate({ unit, value: length })))
+    if (isOver || (keyState.expires && !condition && !bound && isImmediate({ unit, value: length })))
       return remove(key, context) ? ONE : ZERO;
     server.recordEffect(command, 'extend', key, keyState, range, { unit, value: length });
-    const isLonger = keyState.expires && (word === 'GT' || word === 'LT');
+    const isLonger = keyState.expires && !!bound;
     server.expire(keyState, command, { unit, value: length });
     return isLonger ? unknown(`extended(${key.id})#${command.number}`, 'result') : ONE;
   };
@@ -202,7 +176,7 @@ function read(key: Value, { server, command, range }: CommandContext): KeyState 
   return keyState;
 }
 
-const get: Handler = ([key = NULL], context) => {
+const get = ([key = NULL]: readonly Value[], context: CommandContext): Value => {
   const { server, command } = context;
   const keyState = read(key, context);
   if (keyState) return server.valueSeenBy(command, keyState);
@@ -239,15 +213,16 @@ const setAll: Handler = (args, context) => {
   return OK;
 };
 
-const setAllNew: Handler = (args, context) => {
+/** MSETNX and MSETEX set all keys or none. */
+const setAllIf: Handler = (args, context, options) => {
   const { server, command, range } = context;
   for (const [key, value] of pairsOf(args)) {
     const keyState = server.findContended(command, key, value);
-    if (!keyState) continue;
-    server.recordEffect(command, 'refused', key, keyState, range);
+    if (meetsCondition(keyState, options, context)) continue;
+    server.recordEffect(command, keyState ? 'refused' : 'miss', key, keyState, range);
     return ZERO;
   }
-  for (const [key, value] of pairsOf(args)) set(key, value, { condition: 'nx' }, context);
+  for (const [key, value] of pairsOf(args)) set(key, value, options, context);
   return ONE;
 };
 
@@ -272,7 +247,7 @@ const withExpiry =
  * GETSET, and SET with GET. With a fixed flag it is a test-and-set: every request stores the same, so only the first one changes the
  * value. The request that set the key overwrites it.
  */
-function swap(key: Value, value: Value, options: SetOptions, context: CommandContext): Value {
+function swap(key: Value, value: Value, options: CommandOptions, context: CommandContext): Value {
   const { server } = context;
   const isFlag = value.kind === 'constant' && !['', '0'].includes(String(value.value));
   const keyState = server.find(key);
@@ -289,9 +264,8 @@ function exists(key: Value, context: CommandContext): Value {
 }
 
 const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
-  set: ([key = NULL, value = NULL, ...words], context) => {
-    const options = readOptions(words);
-    const isSwap = options.get && !options.condition && !options.expected;
+  set: ([key = NULL, value = NULL], context, options) => {
+    const isSwap = options.get && !options.condition && !options.expected && !options.excluded;
     return (isSwap ? swap : set)(key, value, options, context);
   },
   // A wrapper may take a TTL of unknown unit as a third argument. node-redis ignores it.
@@ -304,10 +278,10 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   psetex: withExpiry('PX'),
   getset: ([key = NULL, value = NULL], context) => swap(key, value, {}, context),
   get,
-  getex: ([key = NULL, ...words], context) => {
+  getex: ([key = NULL], context, { expiry }) => {
     const value = get([key], context);
-    const { expiry } = readOptions(words);
-    if (expiry) extend(expiry.unit)([key, expiry.value], context);
+    if (expiry?.unit === 'PERSIST') persist([key], context, {});
+    else if (expiry) extend(expiry.unit)([key, expiry.value], context, {});
     return value;
   },
   mget: (keys, context) => ({
@@ -354,7 +328,8 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   ttl: timeLeft,
   pttl: timeLeft,
   mset: setAll,
-  msetnx: setAllNew,
+  msetnx: (pairs, context) => setAllIf(pairs, context, { condition: 'nx' }),
+  msetex: ([, ...pairs], context, options) => setAllIf(pairs, context, options),
   watch: (keys, { server }) => {
     for (const key of keys) server.watch(key);
     return OK;
@@ -365,12 +340,28 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   },
 };
 
-/** Executes a command. An unmodelled one returns an unknown value. */
-export function executeCommand(name: string, args: readonly Value[], context: CommandContext): Value {
+const CHANGES_KEY: ReadonlySet<string> = new Set([...commandsOfKind('write', 'delete', 'expire'), 'getex']);
+
+/**
+ * Executes a command. An unmodelled one returns an unknown value.
+ * @param hasUnknownOption true if the client's own form of the command has one, which the arguments no longer show
+ */
+export function executeCommand(
+  name: string,
+  args: readonly Value[],
+  context: CommandContext,
+  { hasUnknownOption = false } = {},
+): Value {
   if (isModelledCommand(name)) {
-    const reply = HANDLERS[name](args, context);
-    for (const effect of context.command.effects)
-      if (effect.kind === 'miss') effect.attempted ??= commandSpec(name)?.kind;
+    const { effects } = context.command;
+    const options = readOptions(name, args, context.range === null);
+    if (options.isContradictory) raiseReplyError(constant('ERR syntax error'));
+    const earlier = effects.length;
+    const reply = HANDLERS[name](options.operands, context, options);
+    for (const effect of effects.slice(earlier)) {
+      if (effect.kind === 'miss') effect.attempted = commandSpec(name)?.kind;
+      if ((hasUnknownOption || options.hasUnknown) && CHANGES_KEY.has(name)) effect.hasUnknownOption = true;
+    }
     return reply;
   }
   return unknown(`${name}(${args.map(({ id }) => id).join()})#${context.command.number}`, 'result', {

@@ -64,6 +64,8 @@ export interface Effect {
   readonly ttl: Ttl | null;
   /** For a miss, what the command would have done to a key that it found. */
   attempted?: CommandKind | undefined;
+  /** Set if the command has an option that the model does not know. The effect is then only what it would do without that. */
+  hasUnknownOption?: true;
   readonly key: Value;
   readonly keyState: KeyState | null;
   /** The holder when the command arrived. */
@@ -111,6 +113,8 @@ export interface Command {
   readonly isCancellable: boolean;
   /** The number of the first command of its transaction, or null. */
   readonly transaction: number | null;
+  /** For a command on a field of a hash, its real name. `name` is that of the command which does the same to a key. */
+  onField?: string;
   /** The text of its script, if that is known. */
   script?: string;
   /** The patterns by which it lists keys that hold strings, also inside a script. */

@@ -25,6 +25,7 @@ import { lastName, type Node, type Program } from '../../syntax.js';
 import type { ScriptCall } from './arguments.js';
 import { packageOf } from './begin.js';
 import { executeCommand } from './commands.js';
+import type { FieldLocks } from './field-lock.js';
 import { executeHashLockCommand } from './hash-lock.js';
 import { noteFailedRelease, noteOwnerCheck } from './owner-checks.js';
 import { importsClient } from './packages.js';
@@ -139,7 +140,7 @@ const isLua = (value: Value): boolean =>
     ? typeof value.value === 'string' && value.value.includes('redis.')
     : value.kind === 'template';
 
-export function runOnServer(call: ScriptCall, server: Server, command: Command): Value {
+export function runOnServer(call: ScriptCall, server: Server, command: Command, fields: FieldLocks): Value {
   const { script, keys, args } = call;
   if (script.kind === 'constant') command.script = String(script.value);
   try {
@@ -152,9 +153,12 @@ export function runOnServer(call: ScriptCall, server: Server, command: Command):
         if (!dependsOnArguments || !hasUnknownArity(command)) command.scriptErrors.push(error);
       },
       decide: (value, byDefault) => command.activation.run.decide(value, byDefault),
-      send: (name, given, range) =>
-        executeHashLockCommand(name, given, { server, command, range }) ??
-        executeCommand(name.toLowerCase(), given, { server, command, range }),
+      send: (word, given, range) => {
+        const [name, context] = [word.toLowerCase(), { server, command, range }];
+        const onField = fields.asCommandOnLease(name, given, command.activation);
+        if (onField) return executeCommand(onField.name, onField.args, context, onField);
+        return executeHashLockCommand(word, given, context) ?? executeCommand(name, given, context);
+      },
     });
     return result ?? runOpaqueScript(call, server, command);
   } finally {

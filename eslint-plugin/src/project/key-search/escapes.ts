@@ -13,7 +13,7 @@ import { createGap } from '../records/texts.js';
 import { isNamedAsLog } from '../../semantic/effects/logging.js';
 import { isKeptLeaseCall } from '../../semantic/redis/runtime-calls.js';
 
-const FORMATS_TEXT = /^(?:print|format|string|stringify)(?:f|ln)?$/i;
+const FORMATS_TEXT = /^(?:digest|print|format|string|stringify)(?:f|ln)?$/i;
 
 /**
  * Heuristic: logging, errors and conversions send nothing to Redis. Fixes in JavaScript decide that by data flow instead. Those in

@@ -9,8 +9,7 @@ import {
   type KeyState,
 } from 'lockproof-engine';
 import type { TracedCommand } from '../../locks/index.js';
-import { calledOn, calleeName, functionOf, stringValue } from '../../semantic/syntax/ast.js';
-import { commandName } from '../../semantic/redis/commands.js';
+import { calledOn, functionOf, stringValue } from '../../semantic/syntax/ast.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import { findFile, locate } from '../../semantic/sources.js';
 import { distinct } from '../../support/groups.js';
@@ -51,7 +50,7 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
     ...(locate(call) ?? location),
     ...quoteCommand(command, expiry ?? command, { call, blamed, word, client, key: keys }),
     role: role === 'overwrite' ? 'renew' : role,
-    name: isOfLibrary ? null : nameOf(command, site),
+    name: isOfLibrary ? null : (command.onField ?? command.name),
     wrapperCall: wrapperCall && { ...wrapperCall, within: placeOf(blamed).names[0] ?? null },
     operands: {
       scope: locateIfKnown(functionOf(call)),
@@ -66,12 +65,6 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
     isCompared: comparesToken(command),
     isScript: effect.range !== null,
   };
-}
-
-/** The model takes a lock in a hash's field for a key of its own, but no SET or script on that key can stand in for its commands. */
-function nameOf({ name }: Command, site: CallExpression): string {
-  const method = commandName(calleeName(site) ?? '');
-  return method === `h${name}` ? method : name;
 }
 
 /** The command's name in `send('DEL', key)` and `sendCommand(['DEL', key])`. */

@@ -1,6 +1,6 @@
 /** Decodes a call as it is written. Fixes and the cross-check need this also for calls that no trace reaches. */
-import { isWrittenAsRaw, type Wrapper } from 'lockproof-engine';
-import { NOT_REDIS_NAMES } from 'lockproof-engine/clients';
+import { isWrittenAsRaw, parseOptions, type Wrapper } from 'lockproof-engine';
+import { NOT_REDIS_NAMES, propertiesOf } from 'lockproof-engine/clients';
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.js';
 import type { LockproofSettings } from '../../workspace/settings.js';
@@ -9,6 +9,7 @@ import {
   calleeName,
   functionOf,
   objectProperty,
+  propertyValue,
   stringValue,
   unwrap,
   wrapped,
@@ -171,6 +172,7 @@ function readCommand(
     case 'script':
       return custom ? customCall(base, rest, custom) : readScriptCall(base, rest);
     case 'delex':
+      return readConditionalDelete(base, commandName(method), rest);
     case 'expire':
     case 'get':
       return rest[0] ? { ...base, keys: [rest[0]], args: rest.slice(1) } : null;
@@ -222,6 +224,26 @@ function readWrite(base: RedisCommand, method: string, args: Node[]): RedisComma
   }
   const options = base.op === 'set' ? readSetOptions(list.slice(2)) : { ...NO_OPTIONS, nx: true };
   return { ...base, keys: [key], value: second, options };
+}
+
+/** Null unless it compares the stored value itself, which then is its one argument, or has no condition and is a plain DEL. */
+function readConditionalDelete(base: RedisCommand, name: string, args: Node[]): RedisCommand | null {
+  const [key, second, third] = args;
+  if (!key) return null;
+  if (name === 'delex' && !second) return { ...base, op: 'del', keys: [key] };
+  const options = name === 'delex' && second && !third ? resolve(second) : null;
+  const words =
+    options?.type === 'ObjectExpression'
+      ? [key, ...[...propertiesOf(name).keys()].flatMap((one) => propertyValue(options, one) ?? [])]
+      : args;
+  const wordOf = (word: Node | undefined): string =>
+    (
+      word &&
+      (stringValue(resolve(word)) ?? (word.type === 'MemberExpression' ? propertyName(word) : null))
+    )?.toUpperCase() ?? '';
+  const { condition, unread } = parseOptions(name, words, wordOf);
+  const token = condition?.keyword === 'IFEQ' && unread.length === 0 && condition.operand;
+  return token ? { ...base, keys: [key], args: [token] } : null;
 }
 
 function customCall(base: RedisCommand, args: Node[], custom: CustomCommand): RedisCommand {

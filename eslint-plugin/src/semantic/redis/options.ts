@@ -1,6 +1,6 @@
 /** The options of a SET call, in the spelling of any client: positional words, an object, an array. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { keywordOfCondition, SET_OPTIONS, type Spelling } from 'lockproof-engine/clients';
+import { keywordOfChoice, SET_OPTIONS, type Spelling } from 'lockproof-engine/clients';
 import { defineScan } from 'lockproof-engine/scans';
 import type { Node, TSESTree } from '../../support/types.js';
 import {
@@ -24,7 +24,7 @@ export interface SetOptions {
   xx: boolean;
   get: boolean;
   ttl: { node: Node; unit: Unit } | null;
-  /** True if a part is opaque, conditional or changed by other code, such as `...options` of a parameter. It may hold any option. */
+  /** True if a part is opaque, conditional or changed by other code, such as `...options` of a parameter, or is an option that the other fields do not describe. */
   hidden: boolean;
   spelling: Spelling | 'none';
 }
@@ -60,7 +60,7 @@ export function readSetOptions(args: readonly Node[]): SetOptions {
       if (!amount.done) options.ttl = { node: amount.value, unit };
     } else if (flag) options[flag] = true;
     else if (word.type === 'ObjectExpression') readObject(written, word, options);
-    else if (text === undefined && !isCallback(word)) options.hidden = true;
+    else if (text !== 'KEEPTTL' && !isCallback(word)) options.hidden = true;
     if (text !== undefined && options.spelling === 'none') options.spelling = 'positional';
   }
   return options;
@@ -132,7 +132,7 @@ function readProperty(name: string, value: Node, options: SetOptions): void {
       if (options.spelling === 'none') options.spelling = option.spelling;
       break;
     case 'condition': {
-      const flag = FLAGS[keywordOfCondition(stringValue(value) ?? '') ?? ''];
+      const flag = FLAGS[keywordOfChoice(stringValue(value) ?? '') ?? ''];
       if (flag) options[flag] = true;
       else options.hidden = true;
       options.spelling = option.spelling;
@@ -141,6 +141,10 @@ function readProperty(name: string, value: Node, options: SetOptions): void {
     case 'expiry':
       readExpiration(resolve(value), options);
       break;
+    case 'ignored':
+      break;
+    default:
+      options.hidden = true;
   }
 }
 
