@@ -13,6 +13,7 @@ import type { NewExpression, Node, Variable, Program } from '../support/types.js
 import { installedMajor } from '../workspace/packages.js';
 import { annotationOf } from '../semantic/types/type-annotations.js';
 import { calleeName, unwrap } from '../semantic/syntax/ast.js';
+import { findCarrier } from '../semantic/redis/carriers.js';
 import { isConnectedByCall, libraryOf } from '../semantic/redis/clients.js';
 import { startsWithCount, type RedisCommand } from '../semantic/redis/commands.js';
 import type { FileFacts } from '../semantic/redis/file.js';
@@ -42,7 +43,7 @@ export const nodeRedisMajor = (filename: string): number | null =>
 /** Null unless the client is of version 4 or later. Where no manifest says so, `connect()` does: version 3 has no such method. */
 function nameModernNodeRedis(filename: string, client: Node): string | null {
   const major = nodeRedisMajor(filename);
-  if (major === null) return isConnectedByCall(client) ? 'node-redis 4+' : null;
+  if (major === null) return isConnectedByCall(client) || findCarrier(client) ? 'node-redis 4+' : null;
   return major >= 4 ? `node-redis ${String(major)}` : null;
 }
 
@@ -57,6 +58,12 @@ export interface Mismatch {
 const PLAIN_SET = {
   en: 'a plain SET with no NX and no TTL, which always returns OK and never expires',
   zh: '一条普通的 SET：没有 NX，没有 TTL，对谁都返回 OK，而且永不过期',
+};
+
+/** BullMQ's adapters drop NX from an object. Its earlier versions hand out a plain client of ioredis. */
+const WITHOUT_NX = {
+  en: 'a SET with no NX, which always returns OK, or in older versions a syntax error',
+  zh: '一条没有 NX、对谁都返回 OK 的 SET，在旧版本中则是语法错误',
 };
 
 /** Null when the library or its version is not known, or when the spelling fits. */
@@ -79,6 +86,9 @@ export function mismatchOf(filename: string, command: RedisCommand, locks: Locks
     effect,
     right,
   });
+  const carrier = findCarrier(receiver);
+  if (carrier?.alsoWraps && spelling !== 'positional' && spelling !== 'none')
+    return misspelt(carrier.name, locks.libraryAt(call) === 'ioredis' ? 'positional' : null, WITHOUT_NX);
   switch (
     locks.libraryAt(call) ??
     (spelling === 'positional' ? onlyInstalledLibrary(filename, receiver) : null)

@@ -1,49 +1,85 @@
 /**
  * The model of Redis reads the options of SET in every client's spelling. This finds an acquire whose own client may not read them
- * so, because of its version or because it has no such option. That lock must not pass.
+ * so, because of its version, because it has no such option, or because the project has another client than the spelling suggests.
+ * That lock must not pass.
  */
 import type { Command } from 'lockproof-engine';
 import {
+  CLIENT_LIBRARIES,
   dialectOf,
   libraryOfPackage,
   SET_OPTIONS,
+  spellingsOf,
+  STORES,
   type ClientLibrary,
   type Spelling,
 } from 'lockproof-engine/clients';
 import { isFunction } from 'lockproof-engine/syntax';
+import type { Node } from '../support/types.js';
 import { calledOn, calleeName } from '../semantic/syntax/ast.js';
+import { PROJECT } from '../semantic/reach.js';
+import {
+  carrierNamed,
+  libraryOfCarrier,
+  listInstalledCarriers,
+  listInstalledLibraries,
+} from '../semantic/redis/carriers.js';
 import { libraryOf } from '../semantic/redis/clients.js';
+import { valuesOf } from '../semantic/resolution/definitions.js';
 import { findFile, importsReach } from '../semantic/sources.js';
 import { nodeRedisMajor } from './dialects.js';
 
 type Argument = Command['written'][number];
 
-export function hasUnsureOptions({ site, written, client, library: sender }: Command): boolean {
+/** The gap, if there is one. */
+export function findUnsureOptions(command: Command): 'clientUnsure' | 'optionsUnsure' | null {
+  const { site, written, client, library: sender } = command;
   const file = findFile(site);
   const receiver = site.type === 'CallExpression' && calleeName(site) === 'set' && calledOn(site);
-  if (!receiver || sender || !file || file.traits.language) return false;
-  const options = written.slice(2).flatMap((one) => (one.kind === 'list' ? one.items : one));
-  if (options.length === 0) return false;
-  const library = libraryOf(receiver, importsReach(site));
+  if (!receiver || sender || !file || file.traits.language) return null;
+  const [first] = written.slice(2).flatMap((one) => (one.kind === 'list' ? one.items : one));
+  if (first?.kind !== 'object' && first?.kind !== 'constant') return null;
+  const isReadIn = (spellings: readonly Spelling[]): boolean =>
+    first.kind === 'object' ? readsObject(first, spellings) : spellings.includes('positional');
+  const isReadByOneOf = (libraries: readonly ClientLibrary[]): boolean =>
+    libraries.some((one) => isReadIn(dialectOf(one).spellings ?? []));
+
+  const origins = listOrigins(receiver, command);
+  const carried = listCarriedLibraries(origins, file.path);
+  if (carried && !isReadByOneOf(carried)) return 'clientUnsure';
   // The traced client does not tell whether it was made in a legacy mode, which takes words.
-  const traced = options[0]?.kind === 'object' ? libraryOfPackage(client ?? '') : null;
-  const spellings = listSureSpellings(library ?? traced, file.path, site.arguments.some(isFunction));
-  if (spellings.length === 0) return false;
-  const [first] = options;
-  if (first?.kind === 'object') return !readsObject(first, spellings);
-  return first?.kind === 'constant' && (!spellings.includes('positional') || hasUnknownWord(options));
+  const traced = first.kind === 'object' ? libraryOfPackage(client ?? '') : null;
+  const library = libraryOf(receiver, importsReach(site)) ?? traced;
+  // Without a version, a callback shows that a client of node-redis is an old one.
+  const major = nodeRedisMajor(file.path) ?? (site.arguments.some(isFunction) ? 3 : 4);
+  const spellings = spellingsOf(library, major);
+  if (spellings.length > 0) return isReadIn(spellings) ? null : 'optionsUnsure';
+
+  // Options that no library reads are those of a wrapper.
+  if (client || origins.length > 0 || !isReadByOneOf(CLIENT_LIBRARIES)) return null;
+  const installed = listInstalledLibraries(file.path).filter((one) => dialectOf(one).spellings?.length);
+  const isOldNodeRedis = installed.includes('node-redis') && isReadIn(spellingsOf('node-redis', major));
+  if (installed.length === 0 || isOldNodeRedis || isReadByOneOf(installed)) return null;
+  // The project's own adapter may translate any spelling.
+  return valuesOf(receiver, PROJECT).every(({ kind }) => kind === 'unknown') ? 'clientUnsure' : null;
 }
 
-/** Version 3 of node-redis takes words and a callback, version 4 upper-case options, and version 5 `condition` too. */
-function listSureSpellings(
-  library: ClientLibrary | null,
-  path: string,
-  hasCallback: boolean,
-): readonly Spelling[] {
-  const { spellings = [] } = dialectOf(library);
-  if (library !== 'node-redis') return spellings;
-  const major = nodeRedisMajor(path) ?? (hasCallback ? 3 : 4);
-  return major < 4 ? ['positional'] : major === 4 ? ['upper'] : spellings;
+/** The packages that a client comes from, by its definitions and by the run. */
+function listOrigins(receiver: Node, { receiver: value }: Command): string[] {
+  const defined = valuesOf(receiver, importsReach(receiver)).flatMap((one) =>
+    one.kind === 'package' ? one.name : [],
+  );
+  return value?.kind === 'unknown' && value.module ? [...defined, value.module] : defined;
+}
+
+/** The libraries that a client from these packages may belong to. A store gets its client from an installed one. Null if they do not tell. */
+function listCarriedLibraries(origins: readonly string[], path: string): ClientLibrary[] | null {
+  const carriers = origins.flatMap((name) =>
+    STORES.has(name)
+      ? listInstalledCarriers(path).filter(({ members }) => members)
+      : (carrierNamed(name, path) ?? []),
+  );
+  return carriers.length > 0 ? carriers.flatMap((one) => libraryOfCarrier(one, path) ?? []) : null;
 }
 
 /** False if NX or the TTL rests on a property that the client drops, as in `{ NX: true, ttl: 30 }`. */
@@ -58,17 +94,4 @@ function readsObject(
   const hasNx = read.some((one) => one.kind === 'condition' || (one.kind === 'flag' && one.keyword === 'NX'));
   const hasTtl = read.some(({ kind }) => kind === 'amount' || kind === 'expiry');
   return read.length === properties.size || (hasNx && hasTtl);
-}
-
-/** Redis rejects a SET with a word that it does not know. */
-function hasUnknownWord(options: readonly Argument[]): boolean {
-  const optionAt = (index: number) => {
-    const word = options[index];
-    return word?.kind === 'constant' ? SET_OPTIONS.get(String(word.value).toUpperCase()) : undefined;
-  };
-  const isAmount = (index: number): boolean =>
-    optionAt(index - 1)?.kind === 'amount' || options[index - 1]?.kind !== 'constant';
-  return options.some(
-    ({ kind }, index) => kind === 'constant' && !optionAt(index) && (index === 0 || !isAmount(index)),
-  );
 }

@@ -4,7 +4,7 @@ import { contains } from 'lockproof-engine/syntax';
 import { locationOf } from '../../frontends/parse/lines.js';
 import { distinct } from '../../support/groups.js';
 import type { FileLock } from '../../locks/index.js';
-import { hasUnsureOptions } from '../../locks/unsure-options.js';
+import { findUnsureOptions } from '../../locks/unsure-options.js';
 import { fill, type Text } from '../../support/text.js';
 import type { Node } from '../../support/types.js';
 import { calleeName } from '../../semantic/syntax/ast.js';
@@ -51,9 +51,8 @@ const STAND_INS: Readonly<Partial<Record<BasisName, BasisName>>> = {
 /** The engine's bases, and the gaps that follow from the client's definitions or from the lock's evidence. */
 function basesOf({ acquire, bases, commands, confidence, evidence }: FileLock): FileLock['bases'] {
   if (!acquire) return bases;
-  const gaps: BasisName[] = [];
-  if (commands.some(({ command, effect }) => effect.kind === 'acquire' && hasUnsureOptions(command)))
-    gaps.push('optionsUnsure');
+  const acquires = commands.filter(({ effect }) => effect.kind === 'acquire');
+  const gaps: BasisName[] = [...new Set(acquires.flatMap(({ command }) => findUnsureOptions(command) ?? []))];
   // Such a key has no release, and is taken for a lock only because it fails open. That must not earn it a pass.
   if (confidence === 'likely' && evidence[0]?.name === 'excludesCompetitor') gaps.push('failureIgnored');
   return [...bases, ...gaps.map((name) => ({ name, site: acquire.call }))];

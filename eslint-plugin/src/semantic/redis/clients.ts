@@ -9,6 +9,7 @@ import {
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../support/types.js';
 import { calledOn, calleeName, propertyValue, unwrap, wrapped } from '../syntax/ast.js';
+import { findCarriedClient } from './carriers.js';
 import { declaredLibrary } from '../types/declared.js';
 import { instantiate, valuesOf, type Definition } from '../resolution/definitions.js';
 import { isInvocation } from '../syntax/functions.js';
@@ -30,7 +31,9 @@ export function clientOf(receiver: Node, reach: Reach): Client {
   if (isLookAlike(receiver)) return 'lookAlike';
   const provided = findProvidedLibrary(receiver, reach);
   if (provided) return provided;
-  const clients = valuesOf(receiver, reach).flatMap((definition) => clientsOf(definition, reach));
+  const clients = valuesOf(receiver, reach).flatMap(
+    (definition) => findCarriedClient(definition, receiver, reach) ?? clientsOf(definition, reach),
+  );
   const [only, another] = new Set(clients);
   const client = another ? 'adapter' : (only ?? declaredLibrary(receiver));
   return (client === null || client === 'adapter') && isNamedAsLookAlike(receiver) ? 'lookAlike' : client;
@@ -40,7 +43,7 @@ export function clientOf(receiver: Node, reach: Reach): Client {
 function findProvidedLibrary(receiver: Node, reach: Reach): ClientLibrary | null {
   const [only, another] = new Set(
     (reach === FILE ? [] : listProvided(receiver)).flatMap((one) =>
-      one.kind === 'package' ? clientsOf(one, IMPORTS) : [],
+      one.kind === 'package' ? (findCarriedClient(one, receiver, IMPORTS) ?? clientsOf(one, IMPORTS)) : [],
     ),
   );
   return !only || another || only === 'adapter' || only === 'lookAlike' ? null : only;
