@@ -53,3 +53,18 @@ test('the command takes every line of the skill', async () => {
   expect(calls.length).toBeGreaterThan(3);
   for (const args of calls) expect(await lockproofHere([...args, '--help'])).toMatchObject({ code: 0 });
 });
+
+test.each([
+  ['en', 'en'],
+  ['zh-CN', 'zh'],
+] as const)('explain without a rule lists each one with its summary, in %s', async (tag, language) => {
+  const { code, stdout } = await lockproofHere(['explain', '--lang', tag]);
+  const rows = [...stdout.matchAll(/^ {2}(\S+) +(.+)$/gm)].map(([, rule, summary]) => [rule, summary]);
+  const expected = Object.entries(RULES).map(([rule, { description }]) => [rule, description[language]]);
+  expect(rows.sort()).toEqual(expected.sort());
+  expect(code).toBe(0);
+  const json = JSON.parse((await lockproofHere(['explain', '--json'])).stdout) as { rules: object[] };
+  expect(json.rules).toContainEqual(
+    expect.objectContaining({ rule: 'no-blind-release', preset: 'recommended' }),
+  );
+});

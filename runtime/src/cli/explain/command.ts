@@ -1,13 +1,14 @@
-/** `lockproof explain`: the short form of a rule's page. */
+/** `lockproof explain`: the short form of a rule's page, or the list of rules. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { LanguageId } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import { defineCommand, EXIT, limitArguments, Problem } from '../command.js';
+import { defineCommand, EXIT, limitArguments, Problem, type Output } from '../command.js';
+import { formatCommand } from '../invocation.js';
 import { ancestorsOf, relativePath } from '../paths.js';
 import { loadModel, type Model } from '../plugin.js';
-import { wrapped } from '../terminal.js';
+import { rowsOf, wrapped } from '../terminal.js';
 import type { Texts } from '../texts/index.js';
 import { parseExplanation, readGuide } from './page.js';
 
@@ -18,11 +19,16 @@ const BUILD_FILES: readonly (readonly [LanguageId, ...string[]])[] = [
   ['typescript', 'package.json'],
 ];
 
-export const command = defineCommand({}, async ({ paths, terminal, texts }) => {
-  limitArguments({ paths, texts }, 2);
+export const command = defineCommand({}, async (call) => {
+  const { paths, terminal, texts } = call;
+  limitArguments(call, 2);
   const [ruleArgument, languageArgument] = paths;
   const model = await loadModel(texts);
-  const path = findPage(ruleArgument?.replace(/^lockproof\//, ''), model, texts);
+  if (ruleArgument === undefined) {
+    listRules(model, call);
+    return EXIT.fine;
+  }
+  const path = findPage(ruleArgument.replace(/^lockproof\//, ''), model, texts);
   const language =
     languageArgument === undefined ? detectLanguage() : readLanguage(languageArgument, model, texts);
   const explanation = parseExplanation(readFileSync(path, 'utf8'));
@@ -37,9 +43,27 @@ export const command = defineCommand({}, async ({ paths, terminal, texts }) => {
   return EXIT.fine;
 });
 
-function findPage(rule: string | undefined, { RULES, pageOf }: Model, texts: Texts): string {
+/** By preset, each of which includes the rules of those before it. */
+function listRules({ RULES }: Model, { terminal, texts }: Output): void {
+  const rules = Object.entries(RULES)
+    .map(([rule, { description, preset }]) => ({
+      rule,
+      description: description[languageOf(texts.language)],
+      preset,
+    }))
+    .sort((a, b) => a.rule.localeCompare(b.rule));
+  if (terminal.json) terminal.result({ rules });
+  for (const [preset, heading] of Object.entries(texts.explain.presets)) {
+    const rows = rules
+      .filter((each) => each.preset === preset)
+      .map(({ rule, description }) => [rule, description] as const);
+    if (rows.length > 0) terminal.say([terminal.styled('bold', heading), ...rowsOf(rows), ''].join('\n'));
+  }
+  terminal.say(texts.explain.oneRule(formatCommand('explain', 'RULE')));
+}
+
+function findPage(rule: string, { RULES, pageOf }: Model, texts: Texts): string {
   const names = Object.keys(RULES).sort().join(', ');
-  if (rule === undefined) throw new Problem(texts.notOneFile(texts.explain.rule(names)));
   if (!Object.hasOwn(RULES, rule)) throw new Problem(texts.explain.noRule(rule, names));
   return fileURLToPath(pageOf(rule, languageOf(texts.language)));
 }
