@@ -1,6 +1,6 @@
 /** `npm run init`, with a script in place of pnpm. test/full/package-managers.test.ts runs the real package managers. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { localize } from 'eslint-plugin-lockproof/text';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -161,6 +161,17 @@ test.each([
   const args = ['-c', 'export SCRIPT=$$; exec "$@"', 'sh', process.execPath, ...INIT, folder, '--yes'];
   expect(spawnSync('sh', args, { cwd: root, env }).status).toBe(143);
   expect(readdirSync(folder)).toEqual(files);
+});
+
+test('only an upgrade names the page with its steps', () => {
+  const folder = project([], { 'package.json': '{"name":"shop"}', 'pnpm-workspace.yaml': '' });
+  const tools = project([], { pnpm: `#!/bin/sh\n${INSTALL}` });
+  chmodSync(join(tools, 'pnpm'), 0o755);
+  const env = { ...process.env, PATH: [tools, process.env.PATH].join(delimiter) };
+  const init = (): string =>
+    spawnSync(process.execPath, [...INIT, folder, '--yes'], { cwd: root, env, encoding: 'utf8' }).stdout;
+  expect(init()).toMatch(/Lockproof is installed\..*\n$/);
+  expect(existsSync(/See (.*upgrading\.md)/.exec(init())?.[1] ?? '')).toBe(true);
 });
 
 function planRoot(manifest: object, files = {}): unknown {

@@ -73,6 +73,7 @@ async function init(args: readonly string[]): Promise<void> {
   if (received !== null || !(await runSetUp(`${setUp} ${flags}`)))
     throw new Problem(texts.unconfigured(folder, setUp));
   terminal.say(`\n${texts.done(relativePath(vendor))}`);
+  if (target.isUpgrade) terminal.warn(texts.upgradeSteps(join(CLONE, 'docs')));
 }
 
 /** @throws Problem if Lockproof cannot be installed there */

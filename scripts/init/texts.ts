@@ -1,4 +1,5 @@
 /** The messages of `npm run init`. */
+import { join } from 'node:path';
 import { message, type Localized } from 'eslint-plugin-lockproof/text';
 import { INSTALL_TEXTS } from '../../runtime/src/cli/install/texts.js';
 
@@ -50,6 +51,11 @@ export const catalog = {
   done: message({
     en: (folder: string) => `Lockproof is installed. Commit the changes, including ${folder}/.`,
     zh: (folder) => `Lockproof 已安装。请提交这些修改，包括 ${folder}/。`,
+  }),
+  upgradeSteps: message({
+    en: (docs: string) =>
+      `An upgrade may need steps of yours, such as a review of earlier fixes. See ${join(docs, 'upgrading.md')}`,
+    zh: (docs) => `升级可能还需要你完成一些步骤，例如复核以前的修复。见 ${join(docs, 'upgrading.zh-CN.md')}`,
   }),
   unconfigured: message({
     en: (folder: string, command: string) =>
