@@ -20,9 +20,10 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      - run: npx --no lockproof check --format github --sarif lockproof.sarif
+      - run: npx --no lockproof check --format sarif --output-file lockproof.sarif
       - uses: github/codeql-action/upload-sarif@v4
-        # Without code scanning, remove this step. It also runs after a finding has failed the one before.
+        # Without code scanning, remove this step, and run the check with `--format github` alone.
+        # This step also runs after a finding has failed the one before.
         if: ${{ !cancelled() }}
         with:
           sarif_file: lockproof.sarif

@@ -13,7 +13,7 @@ lockproof:
     default: [tags, retry, timeout, interruptible]
   script:
     - npm ci
-    - npx --no lockproof check --gitlab gl-code-quality-report.json
+    - npx --no lockproof check --format gitlab --output-file gl-code-quality-report.json
   artifacts:
     # A finding ends the script with an error.
     when: always

@@ -1,5 +1,5 @@
 /** Lists the public surface of a built checkout, one line for each name that a user's program or configuration may depend on. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -47,6 +47,13 @@ function listCommandLine(root: string): string[] {
   return findInHelp([], /(?<=^ {2})[a-z][\w-]*(?= {2})/gm).flatMap((command) =>
     findInHelp([command], /(?<=^ {2})--[\w-]+/gm).map((flag) => `cli ${command} ${flag}`),
   );
+}
+
+/** The help leaves out a deprecated flag, so this asks the parser about a line of the surface. */
+export function isAcceptedFlag(name: string, root: string): boolean {
+  const [kind, ...args] = name.split(' ');
+  const program = join(root, 'runtime/bin/lockproof.js');
+  return kind === 'cli' && spawnSync(process.execPath, [program, ...args, 'VALUE', '--help']).status === 0;
 }
 
 interface Contributions {

@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { INTERNAL } from './exports.js';
-import { listSurface } from './list.js';
+import { isAcceptedFlag, listSurface } from './list.js';
 import { recordBaselines } from './record-baselines.js';
 
 const RELEASED = join(import.meta.dirname, 'released.txt');
@@ -20,7 +20,9 @@ const { values, positionals } = parseArgs({
 const checkout = resolve(positionals[0] ?? join(import.meta.dirname, '../..'));
 const surface = await listSurface(checkout);
 const released = readFileSync(RELEASED, 'utf8').split('\n').filter(Boolean);
-const lost = released.filter((name) => !surface.has(name) && !surface.has(name + INTERNAL));
+const lost = released.filter(
+  (name) => !surface.has(name) && !surface.has(name + INTERNAL) && !isAcceptedFlag(name, checkout),
+);
 
 if (values.baselines) {
   recordBaselines(values.baselines, checkout);

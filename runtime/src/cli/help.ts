@@ -22,9 +22,11 @@ export function generalHelp(texts: Texts, terminal: Terminal): string {
 export function commandHelp(name: CommandName, options: Options, texts: Texts, terminal: Terminal): string {
   const { summary, usage, about, options: own, examples } = texts[name];
   const described: Readonly<Record<string, string>> = { ...texts.common, ...own };
-  const rows = Object.entries(options).map(
-    ([option, { value }]) => [`--${option}${value ? ` ${value}` : ''}`, described[option] ?? ''] as const,
-  );
+  const rows = Object.entries(options)
+    .filter(([, { deprecated }]) => !deprecated)
+    .map(
+      ([option, { value }]) => [`--${option}${value ? ` ${value}` : ''}`, described[option] ?? ''] as const,
+    );
   return [
     `lockproof ${name}: ${summary}`,
     '',

@@ -1,4 +1,5 @@
 /** All output of the CLI: results on stdout, diagnostics on stderr, control characters escaped on both. */
+import { Writable } from 'node:stream';
 import { stripVTControlCharacters, styleText } from 'node:util';
 import { eastAsianWidth } from 'get-east-asian-width';
 
@@ -35,24 +36,45 @@ export function widthOf(text: string): number {
 }
 
 export class Terminal {
-  /** With `--json`, stdout carries one JSON value and nothing else. */
-  readonly json: boolean;
   readonly #stdout: Output;
   readonly #stderr: Output;
   readonly #writeStdout: Output['write'];
   readonly #writeStderr: Output['write'];
   readonly #hasColors: boolean;
   #showsProgress = false;
+  #isJson = false;
 
   constructor(json: boolean, stdout: Output = process.stdout, stderr: Output = process.stderr) {
-    this.json = json;
     this.#stdout = stdout;
     this.#stderr = stderr;
     this.#writeStdout = stdout.write.bind(stdout);
     this.#writeStderr = stderr.write.bind(stderr);
     this.#hasColors = stdout.isTTY && stdout.hasColors();
+    if (json) this.reserveForJson();
+  }
+
+  /** Returns what `print` prints, without colours. */
+  static async capture(print: (terminal: Terminal) => Promise<void> | void): Promise<string> {
+    const chunks: Buffer[] = [];
+    const stream = new Writable({
+      write(chunk: Buffer, _encoding, done) {
+        chunks.push(chunk);
+        done();
+      },
+    });
+    await print(new Terminal(false, stream as Output));
+    return Buffer.concat(chunks).toString();
+  }
+
+  /** True if stdout carries one JSON value and nothing else, as with `--json`. */
+  get json(): boolean {
+    return this.#isJson;
+  }
+
+  reserveForJson(): void {
+    this.#isJson = true;
     // User code that a command loads may print too, which would corrupt the JSON.
-    if (json) stdout.write = this.#writeStderr;
+    this.#stdout.write = this.#writeStderr;
   }
 
   /** The column at which text wraps. */

@@ -1,9 +1,9 @@
-/** What code scanning and GitLab store of a report. */
+/** The formats for other programs, and what code scanning and GitLab store of them. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check } from './lockproof.js';
-import { project, WRONG } from './project.js';
+import { check, lockproof } from './lockproof.js';
+import { LINTER, project, WRONG } from './project.js';
 
 interface Sarif {
   runs: { results: { message: { text: string }; partialFingerprints: Record<string, string> }[] }[];
@@ -44,4 +44,35 @@ test.each([
 test("a key's hash tag is no placeholder of SARIF", async () => {
   const code = WRONG.replace('key, work) {', "work) { const key = 'seat:{0}:lock';");
   expect((await readFirstFinding(project([], { 'a.js': code }))).message?.text).toContain('seat:{{0}}:lock');
+});
+
+test.each([
+  ['json', ['--json']],
+  ['sarif', ['--sarif', 'old']],
+  ['gitlab', ['--gitlab', 'old']],
+  ['agent', ['--format', 'agent']],
+  ['text', []],
+])('--format %s is what %j gives, on the standard output or in a file', async (format, released) => {
+  const cwd = project([], { 'a.js': WRONG });
+  const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
+  const { stdout } = await check(cwd, ...released);
+  const expected = released.includes('old') ? read('old') : stdout;
+  expect(await check(cwd, '--format', format)).toEqual({ code: 1, stdout: expected, stderr: '' });
+  const toFile = await check(cwd, '--format', format, '--output-file', 'reports/out');
+  expect(read('reports/out')).toBe(expected);
+  expect(toFile).toEqual(await check(cwd));
+});
+
+test("the project's own output does not corrupt a format of JSON", async () => {
+  const config = "console.log('lockproof');\nexport default [{}];\n";
+  const cwd = project(LINTER, { 'a.js': WRONG, 'eslint.config.js': config });
+  const { stdout, stderr } = await lockproof(['check', '--format', 'gitlab'], { cwd });
+  expect(JSON.parse(stdout)).toHaveLength(2);
+  expect(stderr).toBe('lockproof\n');
+});
+
+test('the help shows one way to write a report', async () => {
+  const { stdout } = await check(project([], {}), '--help');
+  expect(stdout).toContain('--output-file FILE');
+  expect(stdout).not.toMatch(/--(?:sarif|gitlab)/);
 });

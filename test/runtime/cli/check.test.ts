@@ -210,6 +210,10 @@ test.each([
   [['--baseline', 'gone.json', '--require-baseline'], /the baseline gone\.json does not exist/],
   [['--baseline', 'gone.json', '--since', 'HEAD'], /Run once without --since/],
   [['--sarif', 'a.js'], /--sarif needs the name of a report to write, and a\.js is/],
+  [['--output-file', 'a.js'], /--output-file needs the name of a report to write, and a\.js is/],
+  [['--update-baseline'], /names no baseline to update/],
+  [['--update-baseline', '--since', 'HEAD'], /--update-baseline cannot be combined with --since/],
+  [['--baseline', 'package.json', '--update-baseline'], /package\.json is not a baseline/],
   [['--baseline', 'a.js'], /a\.js is not valid JSON/],
   [['--sarif', 'package.json/out.sarif'], /^lockproof: E\w+: .*package\.json.*\n$/],
 ])('%j is refused with its cause', async (args, message) => {

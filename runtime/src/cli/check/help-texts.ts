@@ -46,8 +46,12 @@ export const help = {
       zh: '达到哪个级别时退出码为 1；默认 warning',
     },
     format: {
-      en: 'agent: one line per finding; github: annotations for GitHub Actions',
-      zh: 'agent：每个问题一行；github：GitHub Actions 注解',
+      en: 'text; agent: one line per finding; github: annotations; json; sarif: code scanning; gitlab: Code Quality',
+      zh: 'text；agent：每个问题一行；github：注解；json；sarif：代码扫描；gitlab：Code Quality',
+    },
+    'output-file': {
+      en: 'write the format to FILE, and print the usual text',
+      zh: '把所选格式写入 FILE，终端照常输出文本',
     },
     baseline: {
       en: 'report only findings that are not in FILE; if FILE is missing, record all there',
@@ -62,11 +66,10 @@ export const help = {
       en: 'remove from the baseline what no longer occurs; never add to it',
       zh: '从基线中删除已不再出现的记录，不会添加任何记录',
     },
-    sarif: {
-      en: 'also write a SARIF 2.1.0 report for code scanning',
-      zh: '同时生成供代码扫描使用的 SARIF 2.1.0 报告',
+    'update-baseline': {
+      en: 'record the baseline anew, so that it accepts all current findings',
+      zh: '重新记录基线，使它接受当前的全部问题',
     },
-    gitlab: { en: 'also write a GitLab Code Quality report', zh: '同时生成 GitLab Code Quality 报告' },
     'no-cache': {
       en: 'neither read nor store the results of earlier runs',
       zh: '不读取也不保存以往运行的结果',
@@ -81,5 +84,6 @@ export const help = {
     'lockproof check src --fix',
     'lockproof check --locks',
     'lockproof check --since origin/main --format github',
+    'lockproof check --format sarif --output-file lockproof.sarif',
   ],
 };

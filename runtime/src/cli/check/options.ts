@@ -1,13 +1,17 @@
 /** The flags of `lockproof check`. */
 import { availableParallelism } from 'node:os';
-import { Problem, type Call, type Options } from '../command.js';
+import { Problem, type Call, type COMMON, type Options } from '../command.js';
 import type { Trust } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
 import { ruleName } from './result.js';
 
 const PRESETS = ['recommended', 'strict', 'all'] as const;
 const THRESHOLDS = ['error', 'warning', 'undecided'] as const;
-const FORMATS = ['text', 'agent', 'github'] as const;
+const JSON_FORMATS = ['json', 'sarif', 'gitlab'] as const;
+const FORMATS = ['text', 'agent', 'github', ...JSON_FORMATS] as const;
+export type Format = (typeof FORMATS)[number];
+
+export const isJsonFormat = (format: Format): boolean => JSON_FORMATS.some((each) => each === format);
 
 /** Each thread compiles and warms up its own analyser, so more of them mostly add memory. */
 const MAX_DEFAULT_THREADS = 4;
@@ -24,20 +28,29 @@ export const FLAGS = {
   rule: { type: 'string', value: 'NAME', multiple: true },
   'no-eslint-config': { type: 'boolean' },
   'fail-on': { type: 'string', value: THRESHOLDS.join('|') },
-  format: { type: 'string', value: FORMATS.join('|') },
+  format: { type: 'string', value: 'NAME' },
+  'output-file': { type: 'string', value: 'FILE' },
   baseline: { type: 'string', value: 'FILE' },
   'require-baseline': { type: 'boolean' },
   'no-baseline': { type: 'boolean' },
   'prune-baseline': { type: 'boolean' },
-  sarif: { type: 'string', value: 'FILE' },
-  gitlab: { type: 'string', value: 'FILE' },
+  'update-baseline': { type: 'boolean' },
+  sarif: { type: 'string', value: 'FILE', deprecated: true },
+  gitlab: { type: 'string', value: 'FILE', deprecated: true },
   'no-cache': { type: 'boolean' },
   threads: { type: 'string', value: 'N' },
 } as const satisfies Options;
 
-type Flags = Call<typeof FLAGS>['values'];
+type Flags = Call<Pick<typeof COMMON, 'json'> & typeof FLAGS>['values'];
 
-export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' | 'sarif' | 'since'> {
+interface Report {
+  readonly format: Format;
+  readonly path: string;
+  /** The flag that names the path. */
+  readonly flag: keyof Flags;
+}
+
+export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'since'> {
   readonly paths: readonly string[];
   readonly exclude: readonly string[];
   /** Undefined selects all languages. */
@@ -46,7 +59,9 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' |
   readonly preset: (typeof PRESETS)[number] | undefined;
   /** The only rules to run, without their prefix. Undefined leaves the choice to the preset. */
   readonly rules: readonly string[] | undefined;
-  readonly format: (typeof FORMATS)[number];
+  /** That of the standard output. */
+  readonly format: Format;
+  readonly reports: readonly Report[];
   readonly failOn: (typeof THRESHOLDS)[number];
   /** True if no flag has chosen `failOn`, so that the configuration may. */
   readonly isDefaultFailOn: boolean;
@@ -56,10 +71,17 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' |
   readonly listsLocks: boolean;
   readonly requiresBaseline: boolean;
   readonly prunesBaseline: boolean;
+  readonly updatesBaseline: boolean;
   /** True if the baselines that the configuration names apply. A flag's baseline replaces them. */
   readonly usesConfiguredBaseline: boolean;
   readonly threads: { readonly count: number; readonly isForced: boolean };
 }
+
+/** The flags that write a baseline, and those that each of them rules out. */
+const RIVALS = [
+  ['prune-baseline', ['no-baseline', 'fix-dry-run']],
+  ['update-baseline', ['no-baseline', 'fix-dry-run', 'prune-baseline', 'since', 'rule']],
+] as const;
 
 /** @throws Problem for an invalid value or combination */
 export function readOptions(paths: readonly string[], flags: Flags, texts: Texts): CheckOptions {
@@ -74,8 +96,21 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
   if (flags['require-baseline'] && !baseline) {
     throw new Problem(texts.check.needsFlag('--require-baseline', '--baseline FILE'));
   }
-  const rival = (['no-baseline', 'fix-dry-run'] as const).find((flag) => flags[flag]);
-  if (flags['prune-baseline'] && rival) throw new Problem(texts.check.cannotPruneWith(`--${rival}`));
+  for (const [flag, rivals] of RIVALS) {
+    const rival = flags[flag] && rivals.find((each) => flags[each]);
+    if (rival) throw new Problem(texts.check.cannotCombine(`--${flag}`, `--${rival}`));
+  }
+  const format = choose('format', FORMATS) ?? (flags.json ? 'json' : 'text');
+  const reports = (
+    [
+      ['output-file', format],
+      ['sarif', 'sarif'],
+      ['gitlab', 'gitlab'],
+    ] as const
+  ).flatMap(([flag, each]) => {
+    const path = flags[flag];
+    return path === undefined ? [] : { format: each, path, flag };
+  });
   const rules = flags.rule?.map((rule) => ruleName({ rule }));
   return {
     ...flags,
@@ -85,7 +120,9 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     languages: flags.languages?.toLowerCase().split(/\s*,\s*/),
     preset: choose('preset', PRESETS),
     rules,
-    format: choose('format', FORMATS) ?? 'text',
+    // A CI log should show the findings that went into a file.
+    format: flags.json ? 'json' : flags['output-file'] === undefined ? format : 'text',
+    reports,
     failOn: choose('fail-on', THRESHOLDS) ?? (rules?.includes('no-undecided-lock') ? 'undecided' : 'warning'),
     isDefaultFailOn: flags['fail-on'] === undefined && !rules,
     unsafeFixes: flags['unsafe-fixes'] ?? false,
@@ -95,6 +132,7 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     trustsProject: !flags['no-eslint-config'],
     requiresBaseline: flags['require-baseline'] ?? false,
     prunesBaseline: flags['prune-baseline'] ?? false,
+    updatesBaseline: flags['update-baseline'] ?? false,
     usesConfiguredBaseline: baseline === undefined && !flags['no-baseline'],
     threads: readThreads(flags.threads, texts),
   };

@@ -21,6 +21,7 @@ import { findDependents, findOutsideFindings, suppressHidden } from './related.j
 import { findingId, listCalls, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 import { planShownFixes } from './shown-fixes.js';
+import { planUpdate } from './update-baseline.js';
 import { HEAP_LIMIT_MB } from './v8.js';
 
 export interface CheckContext extends Session {
@@ -79,6 +80,7 @@ async function runStages(check: CheckContext): Promise<Run> {
   const prunesRepaired =
     fix === 'write' &&
     !options.prunesBaseline &&
+    !options.updatesBaseline &&
     findBaseline(
       files.map(({ path }) => path),
       context,
@@ -87,17 +89,18 @@ async function runStages(check: CheckContext): Promise<Run> {
   const result = await analyze(fix && (await fixInMemory(selection, context)));
   const { plan } = result;
 
-  const compared = await applyBaseline(result, selection, context);
+  const recording = options.updatesBaseline ? await planUpdate(result, selection, context) : null;
+  const compared = recording ? null : await applyBaseline(result, selection, context);
   if (options.prunesBaseline) assertPrunable(result, compared !== null, check);
-  const fresh = compared?.result ?? result;
+  const fresh = recording ? { ...result, findings: recording.unrecorded } : (compared?.result ?? result);
   // A mistyped path would leave an incomplete baseline that later runs never replace.
-  const writesBaseline = baseline && !entries && result.unmatched.length === 0;
+  const writesBaseline = !recording && baseline && !entries && result.unmatched.length === 0;
   const shown = writesBaseline ? fresh : await planShownFixes(fresh, context);
   const update = writesBaseline
     ? await planRecording(baseline, shown, context)
     : compared && (options.prunesBaseline || beforeFix)
       ? await planPruning(compared, beforeFix, context)
-      : { summary: shown.baseline, writes: [] };
+      : (recording ?? { summary: shown.baseline, writes: [] });
   const fixed = plan && fix === 'write' ? [...plan.sources, ...plan.manifests] : [];
   await writeFiles([...fixed, ...update.writes], context);
   const failsOnUndecided =
@@ -137,7 +140,9 @@ async function prepareAnalyzer(
 ): Promise<Prepared> {
   const { root } = selection;
   // A GitLab report says nothing of fixes, so it needs no more plans than the text does.
-  const showsEveryFix = options.format !== 'text' || terminal.json || !!options.sarif;
+  const showsEveryFix =
+    [options, ...options.reports].some(({ format }) => format !== 'text' && format !== 'gitlab') ||
+    terminal.json;
   const { preset, rules, trustsProject } = options;
   const homes = trustsProject ? ancestorsOf(process.cwd(), root) : [];
   const cacheFolder = options.usesCache ? model.findCacheFolder(homes) : undefined;

@@ -238,9 +238,30 @@ export const catalog = {
       zh: (file) => `无法读取或解析 ${file}`,
     }),
   },
-  cannotPruneWith: message({
-    en: (flag: string) => `--prune-baseline cannot be combined with ${flag}`,
-    zh: (flag) => `--prune-baseline 不能与 ${flag} 同时使用`,
+  cannotCombine: message({
+    en: (flag: string, other: string) => `${flag} cannot be combined with ${other}`,
+    zh: (flag, other) => `${flag} 不能与 ${other} 同时使用`,
+  }),
+  noBaseline: message({
+    en: (command: string) =>
+      `lockproof.config.json names no baseline to update. Add --baseline FILE, or set one up with: ${command}`,
+    zh: (command) =>
+      `lockproof.config.json 没有指定可更新的基线。请加上 --baseline FILE，或用这条命令创建：${command}`,
+  }),
+  cannotUpdateAfter: message({
+    en: (file: string) => `the baseline was not updated, because ${file} could not be checked`,
+    zh: (file) => `无法检查 ${file}，因此没有更新基线`,
+  }),
+  updateMisses: message({
+    en: (baseline: string, file: string) =>
+      `${baseline} was not updated, because this run leaves out ${file}, whose entries would be lost. Check that file too, or remove its entries`,
+    zh: (baseline, file) =>
+      `本次运行不包含 ${file}，它的记录会丢失，因此没有更新 ${baseline}。请同时检查该文件，或删除它的记录`,
+  }),
+  baselineUpdated: message({
+    en: (file: string, count: number) =>
+      `${plural(count, 'finding')} written to ${file}, counting related ones. Review the change, and commit it.`,
+    zh: (file, count) => `${count} 个问题（含相关问题）已写入 ${file}。请检查这些改动并提交。`,
   }),
   cannotPruneAfter: message({
     en: (file: string) => `the baseline was not pruned, because ${file} could not be checked`,

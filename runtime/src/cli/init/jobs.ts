@@ -156,7 +156,9 @@ function planGitlabJob(root: string, { name, node, install, check, folder }: Job
   if (pipeline.keys.includes(name)) return [];
   const report = 'gl-code-quality-report.json';
   const enter = folder ? [JSON.stringify(`cd '${folder.replaceAll("'", String.raw`'\''`)}'`)] : [];
-  const script = [...enter, ...install, `${check} --gitlab ${report}`].map((line) => `    - ${line}\n`);
+  const script = [...enter, ...install, `${check} --format gitlab --output-file ${report}`].map(
+    (line) => `    - ${line}\n`,
+  );
   const placement = (before?.trim() ? fitInto(pipeline) : []).map((line) => `  ${line}\n`);
   const job = `${name}:
   image: ${toImage(node)}

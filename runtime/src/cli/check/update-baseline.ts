@@ -1,0 +1,56 @@
+/** `--update-baseline`: records the baselines anew, unless that would drop what this run has not looked at. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { Problem } from '../command.js';
+import { formatCommand } from '../invocation.js';
+import { relativePath } from '../paths.js';
+import { listRecords } from './baseline-scope.js';
+import { planRecording, type BaselineUpdate } from './baseline.js';
+import type { CheckResult, ReportedFinding } from './result.js';
+import type { RunContext } from './run.js';
+import type { Selection } from './select.js';
+
+interface Recording extends BaselineUpdate {
+  /** The findings whose configuration names no baseline. */
+  readonly unrecorded: readonly ReportedFinding[];
+}
+
+/** @throws Problem if there is no baseline, or the run is incomplete */
+export async function planUpdate(
+  result: CheckResult,
+  selection: Selection,
+  context: RunContext,
+): Promise<Recording> {
+  const { analyzer, model, options, texts } = context;
+  const failed = result.outcomes.find(({ status }) => status === 'failed');
+  if (failed)
+    throw new Problem(`${texts.check.cannotUpdateAfter(relativePath(failed.path))} (${failed.message})`);
+  if (result.unmatched[0] !== undefined) throw new Problem(texts.check.noMatch(result.unmatched[0]));
+
+  const baselineOf = (path: string): string | undefined =>
+    options.baseline === undefined ? analyzer.project.baselineOf(path)?.file : resolve(options.baseline);
+  // The configuration and the nature of a file leave it out of every run, whereas a flag leaves it out of this one.
+  const settled = result.outcomes
+    .map(({ path }) => path)
+    .filter((path) => !selection.isLeftOut(path) || analyzer.project.isExcluded(path));
+  const covered = new Set([...result.analysed, ...settled]);
+  const withFindings = new Set(result.findings.map(({ path }) => path));
+  const paths = [resolve(model.CONFIG_FILE), ...result.analysed, ...withFindings];
+  const files = [...new Set(paths.flatMap((path) => baselineOf(path) ?? []))];
+  if (files.length === 0) throw new Problem(texts.check.noBaseline(formatCommand('init', '--ci')));
+
+  const writes = [];
+  for (const file of files) {
+    // A helper outside the checked paths is recorded through its callers.
+    const missed = (model.readBaseline(file) ?? [])
+      .flatMap((entry) => listRecords(entry).slice(withFindings.has(entry.file) ? 1 : 0))
+      .find((record) => !covered.has(record.file) && existsSync(record.file));
+    if (missed) throw new Problem(texts.check.updateMisses(relativePath(file), relativePath(missed.file)));
+    const findings = result.findings.filter(({ path }) => baselineOf(path) === file);
+    writes.push(...(await planRecording(file, { ...result, findings }, context)).writes);
+  }
+  const unrecorded = result.findings.filter(({ path }) => baselineOf(path) === undefined);
+  const written = result.findings.length - unrecorded.length;
+  const file = files.map((each) => relativePath(each)).join(', ');
+  return { writes, unrecorded, summary: { file, written, old: 0, repaired: 0 } };
+}
