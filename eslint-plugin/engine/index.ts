@@ -23,7 +23,7 @@ export { catchAround } from './explore/failures.js';
 export type { Gap } from './explore/gaps.js';
 export { MAP_METHODS } from './explore/prescan/call-graph.js';
 export { linkFile, listExportedHelpers } from './explore/prescan/imported-helpers.js';
-export type { Helper } from './explore/host.js';
+export type { Helper, Usage } from './explore/host.js';
 export { findForceTest } from './explore/names.js';
 export type { Lineage, Owner, ReceiverHost } from './explore/host.js';
 export { roleOf } from './explore/roles.js';

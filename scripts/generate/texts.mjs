@@ -41,6 +41,7 @@ export const OPTIONS_ZH = {
   checkRejection: '同时报告锁库的释放抛出异常、取代任务结果的情况。',
   checkSecondRelease: '同时报告锁库的释放执行两次的情况。',
   checkSharedWatch: '同时报告在共用连接上执行的 WATCH、GET、MULTI、DEL、EXEC。',
+  checkWithoutRelease: '同时报告名称像锁、但看不到释放操作的加锁。',
   maxTtlMs: '不续期的锁允许的最长字面量 TTL，单位毫秒。',
   p99Ms: '实测的业务耗时 P99，单位毫秒；没有测过则为 0。',
   checkLoops: '同时报告持锁期间循环写入、却不检查 `signal` 或 `throwIfLost()` 的代码。',

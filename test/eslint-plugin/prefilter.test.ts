@@ -80,3 +80,53 @@ test.each(['order', 'concert', 'x'])(
     expect(mayContainLock(code.replace(`del(${name})`, 'del(other)'))).toBe(false);
   },
 );
+
+const READS = ['redis.get(K)', 'redis.get<string>(K)', "redis.call('GET', K)", 'getAsync(K)', 'cache.get(K)'];
+const DELETES = [
+  'redis.del(K)',
+  'redis.del([K])',
+  'redis.unlink(K)',
+  "redis.sendCommand(['DEL', K])",
+  'delAsync(K)',
+  'cache.delete(K)',
+];
+const SCRIPT = `"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0"`;
+const HALVES = [
+  ...READS.flatMap((read) => DELETES.map((remove) => `if ((await ${read}) === V) await ${remove};`)),
+  `await redis.eval(${SCRIPT}, 1, K, V);`,
+  'await redis.evalsha(sha, 1, K, V);',
+  "await redis.sendCommand(['EVAL', UNDO, '1', K, V]);",
+  "await redis.delex(K, 'IFEQ', V);",
+  "await redis.call('DELIFEQ', K, V);",
+  "await redis.set(K, 'on', 'PX', 900, 'NX');",
+  "await redis.setnx(K, 'on');",
+];
+const PLACES = [
+  'HALF',
+  'export async function release(name, token) { HALF }',
+  'export const release = async (name, token) => { HALF };',
+  'exports.release = async function (name, token) { HALF };',
+  'export class Mutex { async leave(name, token) { HALF } }',
+  'export async function finish(name: Lease, token) { HALF }',
+  'export async function jieSuo(name, token) { HALF }',
+  'export async function finish(name, token) { HALF }',
+];
+const PROMISIFIED =
+  'const getAsync = promisify(redis.get).bind(redis), delAsync = promisify(redis.del).bind(redis);\n';
+
+test.each(PLACES)('half a lock that the gate closes on has no report when it is opened: %s', (place) => {
+  const operands = [
+    ['name', 'token'],
+    ['`job:${name}`', "'locked'"],
+    ['leaseName', 'token'],
+  ] as const;
+  const programs = HALVES.flatMap((half) =>
+    operands.map(
+      ([key, value]) =>
+        (half.includes('Async') ? PROMISIFIED : '') +
+        place.replace('HALF', half.replaceAll(/\bK\b/g, key).replaceAll(/\bV\b/g, value)),
+    ),
+  );
+  expect(programs.filter((code) => !mayContainLock(code) && reports(code, OPEN).length > 0)).toEqual([]);
+  expect(programs.some((code) => reports(code).length > 0)).toBe(true);
+});

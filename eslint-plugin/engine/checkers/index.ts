@@ -29,7 +29,7 @@ import { checkLoggedToken } from './spares-successor/logged-token.js';
 import { checkReleaseAfterFailure } from './spares-successor/release-after-failure.js';
 import { checkSharedWatch } from './spares-successor/shared-watch.js';
 import { checkTakeover } from './spares-successor/takeover.js';
-import { checkUniqueToken } from './spares-successor/unique-token.js';
+import { checkLoneAcquire, checkUniqueToken } from './spares-successor/unique-token.js';
 
 const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkExpiredLease,
@@ -56,9 +56,10 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkSharedWatch,
 ];
 
-export function runCheckers(key: KeyContext, [reason]: readonly Evidence[]): void {
-  if (isAcquiredElsewhere(key.keyState)) checkReleaseOnly(key, reason);
-  else if (mutationsOf(key).length === 0) checkAcquireOnly({ ...key, contended: runContended(key) });
+export function runCheckers(key: KeyContext, evidence: readonly Evidence[]): void {
+  if (isAcquiredElsewhere(key.keyState)) checkReleaseOnly(key, evidence[0]);
+  else if (mutationsOf(key).length === 0)
+    checkAcquireOnly({ ...key, contended: runContended(key) }, evidence);
   else checkWholeLock({ ...key, contended: runContended(key) });
 }
 
@@ -77,7 +78,7 @@ function checkWholeLock(lock: LockContext): void {
   else for (const check of CHECKERS) check(lock);
 }
 
-function checkAcquireOnly(lock: LockContext): void {
+function checkAcquireOnly(lock: LockContext, evidence: readonly Evidence[]): void {
   const { keyState, baselineTrace } = lock;
   if (creationKind(keyState) === 'write') {
     checkNonAtomicAcquire(lock);
@@ -86,11 +87,14 @@ function checkAcquireOnly(lock: LockContext): void {
   if (!keyState.acquire.library) checkContendedAcquire(lock);
   checkExpiry(lock);
   checkErrorAsAcquired(lock);
-  // A fixed value is harmless in a lock that is left to expire.
   const isReleased =
     lock.lifetime === 'hold' || fileWithPattern(baselineTrace.context.crossFile?.released, keyState.pattern);
   if (isReleased) checkUniqueToken(lock);
+  else if (evidence.some(({ name }) => CALLS_IT_A_LOCK.has(name))) checkLoneAcquire(lock);
 }
+
+/** A shared value is harmless in a key that is meant to expire, so without a release only these make it a defect. */
+const CALLS_IT_A_LOCK = new Set<Evidence['name']>(['annotatedLock', 'configuredKey', 'namedWithoutRelease']);
 
 function checkReleaseOnly(key: KeyContext, reason: Evidence | undefined): void {
   // If only a comparison shows that this is a lock, an unguarded command may be meant for other keys.

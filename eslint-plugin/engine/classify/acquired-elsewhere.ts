@@ -29,6 +29,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { nodesWithin, type Node } from '../syntax.js';
 import { isHold, isOwnerCheck } from './holds.js';
 import { listLaterRequests } from './later-requests.js';
+import { isLoneRelease, mayStartRelease } from './lone-release.js';
 import { isSetByLockFunction } from './names.js';
 
 const MAX_FLIPS = 4;
@@ -76,12 +77,26 @@ export function* findPreheldKeys(
           command === accesses[0]?.command &&
           (isUnlock || command.library !== null || hasReleaseNames(command, key, trace)),
       );
-    const held = access && replayAsHolder(trace, access);
-    if (!held) continue;
-    const found = isMutated(held) ? held : (flipToMutation(held) ?? held);
+    const found = access
+      ? replayToMutation(trace, access)
+      : findLoneRelease(trace, unpaired, setHere.has('*'));
+    if (!found) continue;
     if (mutationsOf(found).length > 0) yield found;
     if (!setHere.has(found.keyState.pattern)) yield* findOtherReleases(trace, found);
   }
+}
+
+function replayToMutation(trace: Trace, access: Access): HeldKey | null {
+  const held = replayAsHolder(trace, access);
+  return !held || isMutated(held) ? held : (flipToMutation(held) ?? held);
+}
+
+function findLoneRelease(trace: Trace, accesses: readonly Access[], takesAnyKey: boolean): HeldKey | null {
+  for (const access of accesses.filter(({ command }) => mayStartRelease(command, trace))) {
+    const held = replayToMutation(trace, access);
+    if (held && isLoneRelease(held, takesAnyKey)) return held;
+  }
+  return null;
 }
 
 /** Other branches of the function that takes a hold may end it, as in a dispatcher. No pair of entries shows that. */

@@ -63,11 +63,13 @@ const mayRelease = ({ fn, module }: Activation): boolean =>
 
 const MIN_PAUSE_MS = 60_000;
 
+export const staysForMinutes = ({ ttl }: KeyState): boolean => msOfTtl(ttl) > MIN_PAUSE_MS;
+
 /** `await takeLock(`visited:${id}`, 300)`: only the helper suggests a lock, and a key that stays for minutes guards no critical section. */
 export function isPauseMarker({ keyState, names }: Facts): boolean {
   const user = callStack(keyState.acquire)[findHelperDepth(keyState) + 1];
   return (
-    msOfTtl(keyState.ttl) > MIN_PAUSE_MS &&
+    staysForMinutes(keyState) &&
     isSetThroughHelper(keyState) &&
     !names.lockKey &&
     !names.busyKey &&

@@ -15,10 +15,11 @@ import {
   isSweepName,
   isTakeoverName,
   namesLockKey,
+  withoutWordsOf,
 } from '../knowledge/vocabulary.js';
 import { isForcedOnRequest } from '../lock/competitor.js';
 import { listAcquisitions, type KeyOnPath } from '../lock/key-on-path.js';
-import { commandsWith } from '../lock/uses.js';
+import { commandsWith, hasEffect, listUses, triesToRelease } from '../lock/uses.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
@@ -31,7 +32,7 @@ import { isOperatorScript } from './operator-script.js';
 export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {
   if (isForcedOnRequest(command, trace)) return true;
   if (isSentByHolder(command, trace) || followsOwnerCheck(command, trace)) return false;
-  const names = callerNames(command);
+  const names = callerNames(command).map((name) => nameOfAction(name, command, traces));
   if (names.some(isTakeoverName) || isOperatorScript(command, trace, traces)) return true;
   if (trace.commands.some((read) => guardsCommand(read, command, trace))) return false;
   // Deleting every key of a scan hits live locks, so only an explicit `releaseAll` counts.
@@ -42,6 +43,20 @@ export function isDeliberateRelease(command: Command, trace: Trace, traces: read
       names.some((name) => isRemovalName(name) && !isGenericName(name))) ||
     (isBreakName(names.at(-1)) && hasOtherGuardedRelease(command, traces))
   );
+}
+
+/** A key's only release is its ordinary one, so a word that its name shares with the acquire says nothing about what it does. */
+export function nameOfAction(name: string, release: Command, traces: readonly Trace[]): string {
+  if (!isForcedName(name) || traces[0]?.context.hasThreads) return name;
+  const patterns = release.effects.map(({ key }) => patternOf(key));
+  const onKey = traces.flatMap(({ commands }) =>
+    commands.flatMap(listUses).filter(({ effect }) => patterns.includes(patternOf(effect.key))),
+  );
+  const acquire = onKey.find((use) => hasEffect(use, 'acquire'));
+  const isOnlyRelease = onKey.filter(triesToRelease).every(({ command }) => command.site === release.site);
+  return acquire && isOnlyRelease
+    ? withoutWordsOf(`${releaserName(acquire)} ${patterns.join(' ')}`, name)
+    : name;
 }
 
 /** True if the same call has sent its token to a release of the key. It then means to remove only its own lock, whatever its name. */
@@ -65,7 +80,7 @@ export const hasOnlyDeliberateDeletes = (facts: Facts): boolean =>
   !facts.comparesOwner &&
   facts.mutations.every((use) => {
     const { command, effect } = use;
-    const name = releaserName(use);
+    const name = nameOfAction(releaserName(use), command, facts.traces);
     if (isSentByHolder(command, facts.baselineTrace) || isShutdown(name, command)) return false;
     // A `setTtl(name)` that builds `lock:${name}` serves only locks.
     return isSweepName(name) || (isGenericName(name) && !namesLockKey(patternOf(effect.key)));

@@ -71,6 +71,10 @@ export const EVIDENCE_TEXTS = {
     en: 'The key or a function that uses it is named as a lock.',
     zh: '键名或相关函数名表明它是锁。',
   },
+  namedWithoutRelease: {
+    en: 'It is acquired under the name of a lock, and no release is in sight.',
+    zh: '加锁时的名称表明它是锁，但没有看到对应的释放。',
+  },
   nonAtomicAcquire: {
     en: 'It looks like a lock, but has no NX, and no work is visible before its release.',
     zh: '看起来是锁，但没有使用 NX，释放之前也看不到业务逻辑。',

@@ -19,6 +19,8 @@ export interface Facts extends KeyOnPath {
   readonly deletes: boolean;
   /** Another path or file has confirmed a lock with this key. */
   readonly isKnownLock: boolean;
+  /** No path of the file has paired this acquire with a change of its key. */
+  readonly isAlone: boolean;
   readonly names: NameFacts;
   readonly contended: ContendedRun;
   readonly comparesOwner: boolean;
@@ -26,7 +28,7 @@ export interface Facts extends KeyOnPath {
   readonly checksReply: boolean;
 }
 
-export function collectFacts(key: KeyOnPath, isKnownLock: boolean): Facts {
+export function collectFacts(key: KeyOnPath, isKnownLock: boolean, isAlone = false): Facts {
   const { baselineTrace, keyState, uses } = key;
   const mutations = mutationsOf(key);
   const creation = isScriptedAcquire(key) ? 'acquire' : creationKind(keyState);
@@ -37,6 +39,7 @@ export function collectFacts(key: KeyOnPath, isKnownLock: boolean): Facts {
     mutations,
     creation,
     isKnownLock,
+    isAlone,
     inOneRequest: mutations.some(({ command }) => isSameRequest(command, keyState.acquire, baselineTrace)),
     deletes: mutations.some((use) => hasEffect(use, 'delete')),
     names: collectNames(key, mutations),

@@ -89,9 +89,9 @@ function isOfCache({ keyState, uses, baselineTrace }: KeyOnPath, acquired: reado
   );
 }
 
-function classifyKey(key: KeyOnPath, isKnownLock: boolean): ClassifiedKey {
+function classifyKey(key: KeyOnPath, isKnownLock: boolean, isAlone = false): ClassifiedKey {
   const classification = withLockBudget(key.baselineTrace.context, key.keyState, () =>
-    classify(collectFacts(key, isKnownLock)),
+    classify(collectFacts(key, isKnownLock, isAlone)),
   );
   return { ...key, ...(classification ?? { verdict: 'undecided', evidence: [] }) };
 }
@@ -203,7 +203,8 @@ function classifyAcquireOnly(
       (releasedApart.has(pattern) && isHold(key.keyState)) ||
       fileWithPattern(context.crossFile?.released, pattern) !== null ||
       !!context.isConfirmedByCaller?.(acquire.site);
-    results.set(id, classifyKey(key, isReleasedElsewhere));
+    const isAlone = paired.every(({ keyState }) => keyState.acquire.site !== acquire.site);
+    results.set(id, classifyKey(key, isReleasedElsewhere, isAlone));
   }
   const confirmed = confirmedPatterns([...paired, ...results.values()]);
   return [...results.values()].map((key) => {

@@ -25,7 +25,16 @@ import type { KeyOnPath } from '../lock/key-on-path.js';
 import type { KeyUse } from '../lock/uses.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
-import { consumerOf, lastName } from '../syntax.js';
+import {
+  ancestorsOf,
+  consumerOf,
+  functionName,
+  inferredName,
+  isFunction,
+  lastName,
+  type FunctionNode,
+  type Node,
+} from '../syntax.js';
 
 export interface NameFacts {
   /** A lock word occurs in the key, the value or a function. */
@@ -88,7 +97,7 @@ const isKeptAsLockKey = (key: Value, { events }: Trace): boolean =>
       kind === 'write' && value?.id === key.id && isLockKeyName(name) && isLockKeyPart(name),
   );
 
-const hasLockPart = (key: Value): boolean =>
+export const hasLockPart = (key: Value): boolean =>
   leavesOf(key).some((leaf) =>
     leaf.kind === 'constant'
       ? namesLockKey(String(leaf.value))
@@ -124,4 +133,19 @@ export function isReadAsLock({ baselineTrace, keyState }: KeyOnPath): boolean {
   const target = read && consumerOf(localSite(read));
   const name = target?.type === 'VariableDeclarator' ? lastName(target.id) : '';
   return isLockedState(name) || namesLockKey(name);
+}
+
+/** The innermost function around a node that has a name. An anonymous callback belongs to it. */
+export const findNamedFunction = (node: Node): FunctionNode | undefined =>
+  ancestorsOf(node).filter(isFunction).find(functionName);
+
+/** The name of a function and, for a method, that of its class or object. */
+export function listNamesOf(fn: FunctionNode): string[] {
+  const members = fn.parent.parent;
+  const owner =
+    members?.type === 'ClassBody' ? members.parent : members?.type === 'ObjectExpression' ? members : null;
+  const declared = owner && 'id' in owner ? owner.id?.name : null;
+  return [functionName(fn), declared ?? (owner && inferredName(owner.parent, owner))].flatMap(
+    (name) => name ?? [],
+  );
 }

@@ -61,6 +61,7 @@ import {
   recordsHolder,
   resemblesCriticalSection,
 } from './idioms.js';
+import { isNamedLoneLock } from './lone-acquire.js';
 import {
   isCounter,
   isDocument,
@@ -244,6 +245,7 @@ const ACQUIRE_ONLY: RowGroup = {
     ['setNxWrapper', 'confirmed', 'conditionalAcquire', isSetNxThenExpire],
     ['loneMarker', 'notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
     ['idleRelease', 'confirmed', 'ownerCompared', isOwnedWithIdleRelease],
+    ['namedLoneLock', 'confirmed', 'namedWithoutRelease', isNamedLoneLock],
     ['signOfRelease', 'undecided', 'noReleaseFound', hasSignOfRelease],
     ['cooldown', 'notALock', 'leftToExpire', isCooldownThroughHelper],
     ['failsOpen', 'likely', 'excludesCompetitor', worksWhenRedisFails],
@@ -303,6 +305,8 @@ export function classify(facts: Facts): Classification {
   const reasons = new Set([reason]);
   if (verdict !== 'notALock' && facts.creation === 'acquire') reasons.add('conditionalAcquire');
   if (verdict !== 'notALock' && facts.names.lock) reasons.add('lockName');
+  // An earlier row may have confirmed the lock for another fault.
+  if (verdict === 'confirmed' && isNamedLoneLock(facts)) reasons.add('namedWithoutRelease');
   const { acquire } = facts.keyState;
   const release = facts.mutations.at(-1)?.command ?? acquire;
   return {

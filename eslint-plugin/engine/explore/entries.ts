@@ -245,8 +245,12 @@ export const topLevelEntry = (program: Program): Entry =>
     for (const statement of program.body) {
       if (statement.type === 'VariableDeclaration')
         for (const name of declaredBy(statement)) inside.read(name);
-      else if (statement.type.endsWith('Statement'))
-        finish(inside.run, executeStatement(statement, inside.scope));
+      // CommonJS allows a `return` here, and people paste the body of a function.
+      else if (
+        statement.type.endsWith('Statement') &&
+        finish(inside.run, executeStatement(statement, inside.scope))
+      )
+        break;
     }
     return UNDEFINED;
   });

@@ -21,6 +21,8 @@ export interface ProjectView extends ProjectSettings {
   readonly scripts?: Files['scripts'];
   /** The expressions in the project that call a function or pass it on; null if they are not all known. */
   readonly referencesTo?: (fn: FunctionNode) => readonly Node[] | null;
+  /** What the project does with a function, outside its tests. */
+  readonly usageOf?: (fn: FunctionNode) => Usage;
   /** True if code outside its file can call the function. */
   readonly isExported?: (fn: FunctionNode) => boolean;
   /** True for a defect that no enabled rule reports. Its checker and replays are left out, unless other results rest on them. */
@@ -53,6 +55,13 @@ export interface CrossFileFacts {
   readonly selfReleased?: ReadonlySet<string>;
   /** The patterns in `taken` whose key outlives the request that acquires it. */
   readonly lifetimes?: ReadonlyMap<string, 'hold' | 'leadership'>;
+}
+
+export interface Usage {
+  /** True if some code may call the function, or passes it on. */
+  readonly isUsed: boolean;
+  /** True if that code is in another file that is analysed too. Its runs know more of the key than the function's names do. */
+  readonly isRunElsewhere: boolean;
 }
 
 /** `release` includes renewals and existence tests. */

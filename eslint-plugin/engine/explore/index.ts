@@ -28,7 +28,7 @@ export interface Paths {
 
 export function explore(context: AnalysisContext): Paths {
   const { program, budget } = context;
-  const { lockFunctions, suspectFunctions, lockCalls, acquireCalls, releaseCalls, acquiresAtTopLevel } =
+  const { lockFunctions, suspectFunctions, lockCalls, acquireCalls, releaseCalls, locksAtTopLevel } =
     scanOf(context);
   const single: Path[] = [];
   const enter = (entries: readonly Entry[], isEssential: (node: Node) => boolean = () => true): void => {
@@ -40,7 +40,7 @@ export function explore(context: AnalysisContext): Paths {
     }
   };
   const entries = findEntries(startRun(context, { steps: [] }).module, lockFunctions);
-  if (acquiresAtTopLevel) entries.push(topLevelEntry(program));
+  if (locksAtTopLevel) entries.push(topLevelEntry(program));
   entries.sort((a, b) => rankOf(a, acquireCalls) - rankOf(b, acquireCalls) || sizeOf(a) - sizeOf(b));
   enter(entries, (node) => nodesWithin(node, acquireCalls, releaseCalls, suspectFunctions).length > 0);
   enter(enclosingHandlers(unreachedBy(single, acquireCalls)));

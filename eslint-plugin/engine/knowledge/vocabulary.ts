@@ -34,12 +34,13 @@ const TAKEOVER = 'force[d]?|forcibly|admin|steal|take ?over';
 // Keys and variables
 
 const hasLockNoun = words(LOCK_NOUN);
-const hasUnlockWord = words('unlock');
+/** With the pinyin of 加锁, 解锁 and 释放锁. `suo` alone also spells other words. */
+const hasLockVerb = words('unlock', '(?:jia|jie|shi ?fang) ?suo');
 const hasLockoutWord = words('lock ?outs?');
 
 /** Names that mention an account lockout do not count: there, `unlock` readmits a user. */
 export const hasLockWord: NameTest = (name) =>
-  (hasLockNoun(name) || hasUnlockWord(name)) && !hasLockoutWord(name);
+  (hasLockNoun(name) || hasLockVerb(name)) && !hasLockoutWord(name);
 
 /** The other uses of SET NX: deduplication, throttling, one-time codes and presence. */
 export const isMarkerWord: NameTest = words(
@@ -218,6 +219,17 @@ export const isForcedName: NameTest = words(
   TAKEOVER,
   'orphan\\w*|reset|purge|flush\\w*|stale|expired|pattern|prefix|(?<!release )all$|clean ?up(?!.*lock)',
 );
+
+/** Drops the words that name the lock itself: beside `enterAdminExport`, the `admin` of `releaseAdminExportLock` means no takeover. */
+export function withoutWordsOf(lockNames: string, name: string): string {
+  const ofLock = splitWords(lockNames).split(' ');
+  const namesLock = (word: string): boolean =>
+    isForcedName(word) && !isForceFlag(word) && ofLock.includes(word);
+  return splitWords(name)
+    .split(' ')
+    .filter((word) => !namesLock(word))
+    .join(' ');
+}
 
 export const isForceFlag: NameTest = words('^(?:forced?|flush)');
 

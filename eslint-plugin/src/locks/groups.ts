@@ -40,8 +40,13 @@ export function groupCommands(
       isLock: true,
       pattern: (acquire ?? releases[0] ?? renewals[0])?.pattern ?? null,
       acts: [
-        ...(acquire ? [describeAcquire(acquire, life, life.isKept)] : []),
-        ...releases.map((release) => describe('release', release)),
+        ...(acquire
+          ? [describeAcquire(acquire, life, life.isKept || (releases.length === 0 && storesOwner(life)))]
+          : []),
+        ...releases.map((release) => ({
+          ...describe('release', release),
+          ...(!acquire && comparesOwner(life) && { isOfHold: true }),
+        })),
         ...renewals.map((renewal) => describe('renewal', renewal)),
       ],
     })),
@@ -62,3 +67,13 @@ export function groupCommands(
 
 const describeLife = ({ lifetime, isKept }: Life): Pick<GroupedCommand, 'keptAs'> =>
   isKept ? { keptAs: 'hold' } : lifetime === 'leadership' ? { keptAs: lifetime } : {};
+
+type Runs = Pick<FileLock, 'commands' | 'evidence'>;
+
+/** A half that is a lock by itself may still belong to a hold. */
+const storesOwner = ({ commands, evidence }: Runs): boolean =>
+  evidence.some(({ name }) => name === 'namedWithoutRelease') &&
+  commands.some(({ effect }) => effect.keyState && isHold(effect.keyState));
+
+const comparesOwner = ({ commands, evidence }: Runs): boolean =>
+  evidence[0]?.name === 'ownerCompared' && commands.every(({ trace }) => !trace.context.hasThreads);

@@ -22,7 +22,7 @@ import { createReceiverHost } from './host/receivers.js';
 import { findSeparatedByCallers } from './helpers/token-callers.js';
 import { countRun } from './cache/work.js';
 import { findFile, type SourceFile } from '../semantic/sources.js';
-import { isExported, listResolvedReferences } from './helpers/uses.js';
+import { isExported, listResolvedReferences, usageOf } from './helpers/uses.js';
 import { createScriptFiles } from './host/script-files.js';
 import { maySupply } from './cache/source-file.js';
 
@@ -120,6 +120,7 @@ function createHost(model: Model, { path, traits, settings }: SourceFile): Host 
         findKeyBuilder,
         referencesTo: listResolvedReferences,
         isExported,
+        usageOf,
         usersOf(module, name) {
           const program = model.parseModule(module)?.program;
           const users = program ? listFilesNaming(program, name).filter(model.files.isApplicationCode) : [];

@@ -32,7 +32,8 @@ function describeValue(
   if (value.kind === 'constant' && typeof value.value === 'number') return quote(String(value.value));
   if (written) return quote(written);
   // The other messages start with the value.
-  return defect === 'fixedValue' ? { en: 'as its token', zh: '作为令牌' } : { en: 'The token', zh: '令牌' };
+  const isSubject = defect !== 'fixedValue' && defect !== 'acquireWithoutToken';
+  return isSubject ? { en: 'The token', zh: '令牌' } : { en: 'as its token', zh: '作为令牌' };
 }
 
 /** A token defect that does not depend on the caller is reported in the helper's file. */
@@ -57,7 +58,20 @@ export default defineRule({
   },
   preset: 'recommended',
   fix: 'fix',
+  options: {
+    checkWithoutRelease: {
+      schema: {
+        type: 'boolean',
+        description: 'Also report an acquire that is named as a lock, but has no release in sight.',
+      },
+      default: true,
+    },
+  },
   messages: {
+    acquireWithoutToken: {
+      en: 'Two requests can store the same value {{value}} in {{key}}, so no release could tell the holders apart. If the key is meant to expire, write `// lockproof: not-a-lock` above it.',
+      zh: '两个请求可能把同一个值 {{value}} 写进 {{key}}，任何释放操作都无法区分持有者。如果该键本来就要自然过期，请在它的上一行写 `// lockproof: not-a-lock`。',
+    },
     fixedValue: {
       en: "Every request stores the same value {{value}} in {{key}}: if request A {{loses}}, its release {{release}} deletes request B's lock.",
       zh: '所有请求都把同一个值 {{value}} 写进 {{key}}：如果请求 A {{loses}}，它在{{release}}释放时删掉的就是请求 B 的锁。',
@@ -83,9 +97,10 @@ export default defineRule({
       zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果请求 A {{loses}}，它会清掉请求 B 的记录，B 便不会在{{release}}释放锁。',
     },
   },
-  check({ file, sourceCode, problemsOf, report }) {
+  check({ file, sourceCode, options, problemsOf, report }) {
     for (const problem of problemsOf(...TOKEN_DEFECTS)) {
       const { node, lock, finding, cause } = problem;
+      if (problem.messageId === 'acquireWithoutToken' && !options.checkWithoutRelease) continue;
       if (!cause && isReportedInHelper(file, finding)) continue;
       const value = finding.part ?? file.facts().commandOf.get(node)?.value;
       const written = value ?? argumentsOf(finding.keyState.acquire).value;

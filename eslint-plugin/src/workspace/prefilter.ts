@@ -7,11 +7,17 @@ import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
 import { defineFact } from './text-facts.js';
 
 /**
- * Lock words, NX and scripts; not `block`, `clock`, `release` or `please`. Every file is searched, so each alternative starts with a
- * literal and looks behind only after a match.
+ * Lock words; not `block`, `clock`, `release` or `please`. Every file is searched, so each alternative starts with a literal and looks
+ * behind only after a match.
  */
-const LOCK =
-  /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|ONLY_IF_NONE_EXIST|redis\.p?call|[iI]f(?:NotExists?|Absent|Missing)(?:[(:<]|(?<=set\w+)\w+[(<])/;
+const LOCK_WORD =
+  /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|uo(?<=(?:[jJ]i[ae]|[fF]ang)_?[sS]uo)/;
+
+/** Words for a busy flag, NX and scripts. */
+const OTHER_SIGN =
+  /[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|ONLY_IF_NONE_EXIST|redis\.p?call|[iI]f(?:NotExists?|Absent|Missing)(?:[(:<]|(?<=set\w+)\w+[(<])/;
+
+const LOCK = new RegExp(`${LOCK_WORD.source}|${OTHER_SIGN.source}`);
 
 /** The opening parenthesis of a call, with the type arguments in front of it. */
 export const OPEN_CALL = String.raw`(?:<[^()\n]{1,80}>)?\(`;
@@ -30,7 +36,7 @@ const CHAINED_SET = String.raw`set(?=${OPEN_CALL}(?:${ARGUMENT}){2}\s*[\w.]+,?\s
  * is read may get its options from another file.
  */
 const CONDITIONAL = new RegExp(
-  String.raw`\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|${AWAITED_SET}|${CHAINED_SET}|${NAMED_OPTION})${OPEN_CALL}`,
+  String.raw`['"](?:EVAL|eval|DELEX|DELIFEQ)|\.(?:eval(?:[sS]ha)?(?:Async)?|del(?:[eE]x|[iI]f[eE]q)|incr|get[sS]et|exists|${AWAITED_SET}|${CHAINED_SET}|${NAMED_OPTION})${OPEN_CALL}`,
 );
 const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
 
@@ -108,6 +114,18 @@ const mayOperate = (text: string): boolean =>
   // Spring's name for DEL. It counts only in Java, since every JavaScript Map has one.
   (text.includes('.delete(') && /^(?:package|import) [\w.]+;/m.test(text));
 
+/** GET and DEL as methods, raw commands or wrappers. Every Map has a `delete`, so that one needs a receiver such as `cache`. */
+const ANY_GET = /get(?:Async|Buffer|Key)?['"`(<]/i;
+const ANY_DELETE =
+  /(?:\W(?:del|DEL|unlink|UNLINK)|[a-z]Del)(?:Async|Key)?['"`(]|\.(?:delete|remove)\((?<=(?:[rR]edis|[vV]alkey|[cC]ache|[cC]lient|kv|[sS]tore|rdb)\w*[!?]?\.\w+\()/;
+
+/** The declaration of a function that is only called `release`. */
+const RELEASE_FUNCTION = /(?<![\w.])release\s*[(<:=]|\.release\s*=/;
+
+/** True if the text may release a lock by GET, compare and DEL, without any acquire. */
+const mayReleaseAlone = (text: string): boolean =>
+  ANY_DELETE.test(text) && ANY_GET.test(text) && (LOCK_WORD.test(text) || RELEASE_FUNCTION.test(text));
+
 /** A script is analysed where it is sent, so a module that only exports script text is skipped. */
 const CODE = /\) *\{|=>|await |def |eval|fcall|Command\(|Script\(|func /i;
 const holdsOnlyScripts = (text: string): boolean =>
@@ -116,6 +134,7 @@ const holdsOnlyScripts = (text: string): boolean =>
 /** @param names further strings whose presence is enough; see `namesIn` */
 export const mayContainLock = (text: string, names: readonly string[] = []): boolean =>
   (mayAcquire(text) && !holdsOnlyScripts(text) && mayOperate(text)) ||
+  mayReleaseAlone(text) ||
   names.some((name) => text.includes(name));
 
 /** The least that a lock on a configured key shows when the key itself is imported. */

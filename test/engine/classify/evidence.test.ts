@@ -108,8 +108,8 @@ test.each([
   ['likely lockName', request('try { await pack(id); } finally { await redis.del(key); }', 'lock')],
   ['undecided unclearDelete', pair('board', 'alight')],
   ['undecided noReleaseFound', request(`${ACQUIRE} input.lockKey = key;`)],
-  ['undecided noReleaseFound', request(`${ACQUIRE} await pack(id);`, 'lock')],
-  ['undecided noReleaseFound', pair('acquireLock', 'del')],
+  ['confirmed namedWithoutRelease', request(`${ACQUIRE} await pack(id);`, 'lock')],
+  ['confirmed namedWithoutRelease', pair('acquireLock', 'del')],
   [
     'undecided noReleaseFound',
     `${request(`${ACQUIRE} await pack(id);`)}
@@ -130,7 +130,7 @@ test.each([
   export const arrive = (id) => redis.del('crate:' + id);`,
   ],
   [
-    'undecided noReleaseFound',
+    'confirmed namedWithoutRelease',
     request(
       "if ((await redis.set(key, '1', 'EX', 9, 'NX')) === 'OK') console.warn(id); await pack(id);",
       'lock',

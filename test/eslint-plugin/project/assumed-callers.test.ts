@@ -441,8 +441,14 @@ describe('a delete whose key is unknown', () => {
 export async function finish(job) { try { await load(job.id); } finally { await redis.del(job.lockKey); } }`,
   });
   judgeEach({
-    'does not end a lock whose key stays in its request': [beside('load(id)'), /^(?!wrong)/],
-    'ends a lock whose key is handed on': [beside('queue.add({ id, lockKey })'), /^wrong/],
+    'does not end a lock whose key stays in its request': [
+      beside('load(id)'),
+      /^wrong; releases assumes leftToExpire; exits assumes leftToExpire; sparesSuccessor refuted by acquireWithoutToken ship.js:3$/,
+    ],
+    'ends a lock whose key is handed on': [
+      beside('queue.add({ id, lockKey })'),
+      /^wrong.* refuted by (?!acquireWithoutToken)/,
+    ],
   });
 });
 

@@ -10,12 +10,12 @@ const tried = (fallback: string): string => `
   if (!isMine) return;`;
 
 test.each([
-  ['strict', caught('payout:lock', "'OK'"), ['errorCountsAsAcquired']],
-  ['strict', tried('true'), ['errorCountsAsAcquired']],
-  ['strict', caught('payout:lock', 'null'), []],
-  ['strict', tried('false'), []],
+  ['strict', caught('payout:lock', "'OK'"), ['errorCountsAsAcquired', 'acquireWithoutToken']],
+  ['strict', tried('true'), ['errorCountsAsAcquired', 'acquireWithoutToken']],
+  ['strict', caught('payout:lock', 'null'), ['acquireWithoutToken']],
+  ['strict', tried('false'), ['acquireWithoutToken']],
   ['strict', caught('payout:seen', "'OK'"), []],
-  ['recommended', caught('payout:lock', "'OK'"), []],
+  ['recommended', caught('payout:lock', "'OK'"), ['acquireWithoutToken']],
 ] as const)('%s: %s', async (preset, acquire, expected) => {
   const code = `${CLIENT}export async function payOut() {${acquire}\n  await bank.transfer();\n}`;
   const { summarize, locks } = setUp({ 'payout.js': code }, { preset });

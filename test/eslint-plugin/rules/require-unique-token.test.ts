@@ -73,7 +73,8 @@ export async function releaseLock(key: string) { await redis.del(key); }`),
       ),
     },
     {
-      name: 'a lock that only its TTL ends',
+      name: 'a lock that only its TTL ends, without checkWithoutRelease',
+      options: [{ checkWithoutRelease: false }],
       code: ioredis(
         "export async function cron(run: () => Promise<void>) { if (await redis.set('lock:cron', '1', 'EX', 60, 'NX')) await run(); }",
       ),

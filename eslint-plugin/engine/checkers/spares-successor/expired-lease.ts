@@ -3,7 +3,7 @@
  * overwrites B's lock.
  */
 import { hasCall } from '../../classify/behaviour.js';
-import { isDeliberateRelease } from '../../classify/deliberate-release.js';
+import { isDeliberateRelease, nameOfAction } from '../../classify/deliberate-release.js';
 import { callStack, commonCall, entryOf } from '../../explore/call-stack.js';
 import { comparesToken, creationKind, initialValue, readsKey } from '../../explore/commands.js';
 import { guardsCommand, readsValue } from '../../explore/control-dependence.js';
@@ -75,7 +75,7 @@ export function checkExpiredLease(lock: KeyContext): void {
   // An owner check in the client still races: B may acquire between the GET and the command.
   const reportedSites = new Set(harmful.map(({ command }) => command.site));
   for (const use of later) {
-    if (isRepeatedAcquire(use, keyState) || isTakeover(use, keyState) || addsMissingTtl(use, later)) continue;
+    if (isRepeatedAcquire(use, keyState) || isTakeover(use, lock) || addsMissingTtl(use, later)) continue;
     const { command, effect } = use;
     const isAtomic = effect.range && command.ownerChecks.length > 0;
     const isJudged = command === next.command || reportedSites.has(command.site);
@@ -122,8 +122,7 @@ export const describeClientCheck = (
 /** The assumption under which a command that changes B's lock is no defect. */
 function findExemption(use: KeyUse, faultTrace: Trace, lock: KeyContext): Caveat | null {
   const { keyState, traces } = lock;
-  if (isTakeover(use, keyState) || isDeliberateRelease(use.command, faultTrace, traces))
-    return 'forcedChange';
+  if (isTakeover(use, lock) || isDeliberateRelease(use.command, faultTrace, traces)) return 'forcedChange';
   return isGuardedByDeadline(use, keyState, faultTrace) ? 'releasedInTime' : null;
 }
 
@@ -151,8 +150,8 @@ const isRepeatedAcquire = ({ command, effect }: KeyUse, { acquire, key }: KeySta
   command.site === acquire.site &&
   blameSite(command, effect.key) === blameSite(acquire, key);
 
-const isTakeover = (use: KeyUse, { acquire }: KeyState): boolean =>
-  isTakeoverName(callerNames(use.command)[0]) &&
+const isTakeover = (use: KeyUse, { keyState: { acquire }, traces }: KeyContext): boolean =>
+  isTakeoverName(nameOfAction(callerNames(use.command)[0] ?? '', use.command, traces)) &&
   (hasEffect(use, 'write') || acquire.number < 0 || entryOf(use.command) !== entryOf(acquire));
 
 export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {

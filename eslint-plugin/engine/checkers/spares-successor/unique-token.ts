@@ -18,12 +18,25 @@ import { storesOwnerId } from '../lifetime/hold.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { isOwnedByProcess } from './process-owner.js';
 import { findTokenSite } from './token-site.js';
-import { makerOf, tokenOf, valueDefectOf } from '../../lock/token-sources.js';
+import { isTokenAdvice, makerOf, tokenOf, valueDefectOf } from '../../lock/token-sources.js';
 
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);
   if (defect && defect !== 'sharedToken' && !findTokenExemption(lock)) reportToken(lock, { defect });
   else if (comparesFixedField(lock)) reportToken(lock, { defect: 'fixedValue' });
+}
+
+/** Reports a value by which no release could tell two holders apart, in a lock that has no release yet. */
+export function checkLoneAcquire(lock: KeyContext): void {
+  const { keyState, baselineTrace } = lock;
+  const defect = valueDefectOf(keyState);
+  if (
+    defect &&
+    !isTokenAdvice(defect, keyState) &&
+    !baselineTrace.context.hasThreads &&
+    !findTokenExemption(lock)
+  )
+    reportToken(lock, { defect: 'acquireWithoutToken' });
 }
 
 /** The other fields of a record may differ for each request, but do not count if the release compares only a fixed one. */

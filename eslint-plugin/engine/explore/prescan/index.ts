@@ -47,8 +47,8 @@ export interface Prescan {
   readonly mayHaveDeclaredLock: boolean;
   /** False if the file at most releases the handles that its callers supply. */
   readonly mayHaveOwnLock: boolean;
-  /** Also true if top-level code joins a job to a listener that may release its lock. */
-  readonly acquiresAtTopLevel: boolean;
+  /** True if top-level code may acquire, release after a comparison, or join a job to a listener that releases its lock. */
+  readonly locksAtTopLevel: boolean;
   /** `acquireCalls` and the calls of functions that contain them. */
   readonly transitiveAcquireCalls: readonly Node[];
   /** Calls that may release or renew a lock. */
@@ -121,6 +121,7 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
   const classes = helpers.flatMap(({ node }) =>
     ancestorsOf(node).flatMap((each) => (each.type === 'ClassDeclaration' ? (each.id?.name ?? []) : [])),
   );
+  const topLevel = calls.filter(({ enclosing }) => enclosing.length === 0);
   return {
     lockFunctions: new Set(relevantNodes.filter(isFunction)),
     keyFunctions: new Set(
@@ -135,10 +136,12 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
     ),
     mayHaveDeclaredLock: calls.some(({ isDeclared }) => isDeclared),
     mayHaveOwnLock,
-    acquiresAtTopLevel: calls.some(
-      ({ role, enclosing, node }) =>
-        enclosing.length === 0 &&
-        (role === 'acquire' || (isJobEvent(routeOf(node)) && relevantNodes.some((fn) => fn.parent === node))),
+    locksAtTopLevel: topLevel.some(
+      ({ role, name, node }) =>
+        role === 'acquire' ||
+        scripts.has(name) ||
+        (role === 'release' && (node.arguments.length > 1 || topLevel.some(readsKey))) ||
+        (isJobEvent(routeOf(node)) && relevantNodes.some((fn) => fn.parent === node)),
     ),
     transitiveAcquireCalls: callsWhere(
       (call) => call.role === 'acquire' || (acquirers.has(call.name) && mayCallLocal(call)),
@@ -169,5 +172,7 @@ const isSuspect = ({ node, name, role, enclosing }: ScannedCall): boolean =>
     receivesLockKey(node) ||
     enclosing.some((region) => hasLockWord(region.name)));
 
-const accessesKey = ({ name, node }: ScannedCall): boolean =>
-  isNamedLikeRedis(node) && (canonicalName(name) === 'set' || specOfMethod(name)?.kind === 'read');
+const readsKey = ({ name }: ScannedCall): boolean => specOfMethod(name)?.kind === 'read';
+
+const accessesKey = (call: ScannedCall): boolean =>
+  isNamedLikeRedis(call.node) && (canonicalName(call.name) === 'set' || readsKey(call));

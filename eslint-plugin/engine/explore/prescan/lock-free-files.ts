@@ -100,6 +100,6 @@ const pushesToParameter = (call: Node): boolean =>
 export function isLockFree(program: Program, host: ProjectView): boolean {
   const scan = linkFile({ path: host.path, program }, host);
   if (scan.mayHaveDeclaredLock) return false;
-  if (!scan.mayHaveOwnLock || (scan.lockFunctions.size === 0 && !scan.acquiresAtTopLevel)) return true;
+  if (!scan.mayHaveOwnLock || (scan.lockFunctions.size === 0 && !scan.locksAtTopLevel)) return true;
   return isAdapter(scan) || isPlainStore(scan) || isCommandBuilder(scan, program);
 }

@@ -97,6 +97,7 @@ const WHOLE_LOCK: Fixer = { rewritesLock: true, offersWithLock: true };
 
 const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   abandonedWait: null,
+  acquireWithoutToken: null,
   blindDelete: WHOLE_LOCK,
   blindRenew: {
     ...WHOLE_LOCK,

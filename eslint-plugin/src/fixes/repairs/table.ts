@@ -94,6 +94,7 @@ const OF_DEFECTS: Readonly<Record<Defect, Row | 'commands'>> = {
     'test a deadline before each retry, instead of rejecting from a timer',
     '在每次重试之前检查截止时间，而不是在定时器里 reject',
   ),
+  acquireWithoutToken: 'commands',
   blindDelete: 'commands',
   blindRenew: 'commands',
   businessValue: 'commands',

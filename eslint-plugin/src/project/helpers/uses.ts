@@ -2,6 +2,7 @@
  * Answers "who uses this helper?" for the verdict, the baseline, the fixer and the engine. `usesOf` reads only syntax, so the analysis
  * of a file may ask it. `findRun` tells whether a run has followed a use, which takes the analysis of the user's file.
  */
+import type { Usage } from 'lockproof-engine';
 import { defineScan } from 'lockproof-engine/scans';
 import { calledName, childrenOf, functionName, isFunction } from 'lockproof-engine/syntax';
 import type { TracedCommand } from '../../locks/index.js';
@@ -188,10 +189,21 @@ export function listResolvedReferences(fn: FunctionNode): Node[] | null {
 }
 
 /** No search finds a function in a file with a fix in it, so its namesakes in the saved file answer for it. */
-export function isExported(fn: FunctionNode): boolean {
+function listSavedUses(fn: FunctionNode): HelperUses[] {
   const file = findFile(fn);
   const saved = file ? listNamed(modelOf(file), file.path, calledAs(fn) ?? '') : [];
-  return (saved.includes(fn) ? [fn] : saved).some((each) => usesOf(each).isExported);
+  return (saved.includes(fn) ? [fn] : saved).map((each) => usesOf(each));
+}
+
+export const isExported = (fn: FunctionNode): boolean => listSavedUses(fn).some((found) => found.isExported);
+
+export function usageOf(fn: FunctionNode): Usage {
+  const [found, file] = [listSavedUses(fn), findFile(fn)];
+  const uses = found.flatMap((each) => each.uses).filter(({ kind }) => kind !== 'tableEntry');
+  return {
+    isUsed: uses.length > 0 || found.some(({ isComplete }) => !isComplete),
+    isRunElsewhere: uses.some(({ path }) => path !== file?.path && !!file?.project.isChecked(path)),
+  };
 }
 
 /** A call through which a run has sent a command. */

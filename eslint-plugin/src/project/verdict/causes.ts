@@ -142,6 +142,7 @@ const ofComparedValues: FindCauses = ({ finding }) =>
 
 /** By message id. The other findings are about the reported file's own code. */
 const CAUSES: Readonly<Partial<Record<string, readonly [Cause['part'], FindCauses]>>> = {
+  acquireWithoutToken: ['token', ofValue('value')],
   blindDelete: ['comparison', ofIgnoredToken],
   blindRenew: ['comparison', ofIgnoredToken],
   builtKey: ['script', ofScript],

@@ -1,0 +1,104 @@
+/**
+ * Recognises a lock of which only the release is in sight. A compare-and-delete script is evidence by itself. GET, compare and DEL
+ * also end a session or use up a one-time code, so there the names decide.
+ *
+ *     if ((await redis.get(lockKey)) === token) await redis.del(lockKey);       a release
+ *     if ((await redis.get(key)) === code) await redis.del(key);                a one-time code
+ */
+import { comparesToken, creationKind } from '../explore/commands.js';
+import { dependsOnReply, guardsCommand, readsValue } from '../explore/control-dependence.js';
+import { isCalledLockKey, wordsOf } from '../explore/names.js';
+import { typeNameIn } from '../explore/prescan/type-names.js';
+import { roleOf } from '../explore/roles.js';
+import { blameSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
+import { identifiersIn } from '../interpreter/facts.js';
+import { isNullish, type Value } from '../interpreter/values.js';
+import {
+  hasLockWord,
+  isLockedState,
+  isMarkerWord,
+  isOwnerName,
+  isPartyName,
+  LOCK_API_NAMES,
+} from '../knowledge/vocabulary.js';
+import type { KeyOnPath } from '../lock/key-on-path.js';
+import { commandsWith, hasEffect, isCompareAndDelete, listUses } from '../lock/uses.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { contains, functionName, isResultDiscarded, type FunctionNode } from '../syntax.js';
+import { findNamedFunction, hasLockPart, listNamesOf } from './names.js';
+
+type HeldKey = Pick<KeyOnPath, 'baselineTrace' | 'keyState' | 'uses'>;
+
+/** True if a command compares the value of a key, so that a replay as its holder may show a release. */
+export const mayStartRelease = (command: Command, { context }: Trace): boolean =>
+  !context.hasThreads &&
+  (comparesToken(command) ||
+    (readsValue(command) && command.effects.some((effect) => roleOf(command, effect) === 'compareOwner')));
+
+/** @param takesAnyKey true if the file acquires a key that its callers choose. A script for another key may be its faulty release */
+export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, takesAnyKey: boolean): boolean {
+  const { program, usageOf } = baselineTrace.context;
+  return uses.some((use) => {
+    const { command } = use;
+    const read = commandsWith(uses, 'read').find((other) => guardsCommand(other, command, baselineTrace));
+    const compared = read ? listCompared(read, baselineTrace) : [];
+    if (!hasEffect(use, 'delete') || (compared.length === 0 && !comparesToken(command))) return false;
+    const site = blameSite(command, keyState.key);
+    const own = findNamedFunction(site);
+    const names = [
+      ...(own ? [...listNamesOf(own), ...listParameterTypes(own)] : []),
+      ...compared.flatMap((one) => one.names),
+    ];
+    if ([...names, wordsOf({ key: keyState.key })].some(isMarkerWord)) return false;
+    if (isCompareAndDelete(use) && onlyDeletes(command, keyState))
+      return !takesAnyKey || isResultDiscarded(site);
+    return (
+      (isNamedAsLock(command, keyState, names) || comparesOwner(compared, own, baselineTrace)) &&
+      !(own && contains(program, site) && usageOf?.(own).isRunElsewhere)
+    );
+  });
+}
+
+/** A script that does more, such as one that finishes a job, is no plain release. */
+const onlyDeletes = (command: Command, held: KeyState): boolean =>
+  listUses(command).every((use) => use.effect.keyState === held && hasEffect(use, 'read', 'delete'));
+
+interface Compared {
+  readonly value: Value;
+  /** Its words, and the identifiers of the comparison. */
+  readonly names: readonly string[];
+}
+
+/** What the reply of a GET is compared with. */
+const listCompared = ({ reply, eventIndex }: Command, { run }: Trace): Compared[] =>
+  run.equalityTests.flatMap(({ operands, site, eventIndex: index }) => {
+    const at = reply && index > eventIndex ? operands.findIndex((one) => dependsOnReply(one, reply)) : -1;
+    const value = at < 0 ? undefined : operands[1 - at];
+    if (!value || isNullish(value)) return [];
+    return { value, names: [wordsOf({ key: value }), ...(site ? identifiersIn(site) : [])] };
+  });
+
+const listParameterTypes = ({ params }: FunctionNode): string[] =>
+  params.flatMap((param) => ('typeAnnotation' in param ? typeNameIn(param.typeAnnotation) : null) ?? []);
+
+const isNamedAsLock = (command: Command, { key }: KeyState, names: readonly string[]): boolean =>
+  hasLockPart(key) ||
+  isCalledLockKey(command) ||
+  names.some((name) => hasLockWord(name) || isLockedState(name));
+
+/** True if a function that is only called `release` compares an owner, or any code compares the token of its own acquire. */
+function comparesOwner(
+  compared: readonly Compared[],
+  own: FunctionNode | undefined,
+  { server }: Trace,
+): boolean {
+  const isRelease = LOCK_API_NAMES.release.exact.test((own && functionName(own)) ?? '');
+  return compared.some(
+    ({ value, names }) =>
+      (isRelease && names.some((name) => isOwnerName(name) || isPartyName(name))) ||
+      server.acquired.some(
+        (held) => held.value.id === value.id && creationKind(held) === 'acquire' && hasLockPart(held.key),
+      ),
+  );
+}
