@@ -1,6 +1,8 @@
 /** What an unsafe fix changes, or leaves to a review. */
 import type { Text, Texts } from '../support/text.js';
+import { LUA_NOTES } from './javascript/command/lua-notes.js';
 import { COMMAND_CHANGES } from './javascript/command/match/texts.js';
+import { LONE_ACQUIRE_CHANGES } from './javascript/half/texts.js';
 import { RENEWAL_CHANGES } from './javascript/renewal/texts.js';
 import { TEST_CHANGES } from './javascript/tests/texts.js';
 import { PREMISE_DOUBTS } from './plan/doubts.js';
@@ -8,6 +10,8 @@ import { PREMISE_DOUBTS } from './plan/doubts.js';
 export const CHANGES = {
   ...PREMISE_DOUBTS,
   ...COMMAND_CHANGES,
+  ...LONE_ACQUIRE_CHANGES,
+  ...LUA_NOTES,
   ...RENEWAL_CHANGES,
   ...TEST_CHANGES,
   addsDependency: {

@@ -3,6 +3,7 @@ import type { SourceFile } from '../semantic/sources.js';
 import { join, realPath } from '../workspace/files.js';
 import { isObject, type JsonFile } from '../workspace/json.js';
 import { manifestsAbove } from '../workspace/manifests.js';
+import { dependsOn } from '../workspace/packages.js';
 import { matching } from '../workspace/text-facts.js';
 
 export const RUNTIME = 'lockproof';
@@ -13,6 +14,10 @@ export const supportsRuntime = (file: SourceFile): boolean => oldestNodeMajor(fi
 
 export const mayImportRuntime = (file: SourceFile): boolean =>
   (file.settings.addsRuntime || isRuntimeInProduction(file.path)) && supportsRuntime(file);
+
+/** True if the runtime is installed or about to be, if only for development or for another package of the repository. */
+export const hasRuntime = (file: SourceFile): boolean =>
+  file.settings.addsRuntime || dependsOn(file.path, RUNTIME);
 
 /** True if the package cannot run on a Node.js that is too old for the runtime: it uses the runtime, or names a version. */
 export const needsModernNode = (file: SourceFile): boolean =>

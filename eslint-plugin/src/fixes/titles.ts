@@ -7,6 +7,11 @@ export const SUGGESTIONS = {
     en: 'Acquire and release the lock as a lockproof lease',
     zh: '改用 lockproof 的租约加锁和释放',
   },
+  acquireLease: { en: 'Acquire the lock as a lockproof lease', zh: '改用 lockproof 的租约加锁' },
+  useReleaseLease: {
+    en: 'Release the lock with releaseLease, which reports a lost lock',
+    zh: '改用 releaseLease 释放，它会报告锁的丢失',
+  },
   useWithLock: { en: 'Run the work in withLock, which renews the lease', zh: '改用会自动续期的 withLock' },
   renewLease: {
     en: 'Renew the lease while the work runs',

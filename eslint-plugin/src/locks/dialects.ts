@@ -146,7 +146,7 @@ function scriptFormOf({ op, call, queued }: RedisCommand): ScriptForm | null {
   return isAlone || (first && hasType(first, 'string')) ? 'lists' : null;
 }
 
-const scriptDialectOf = (command: RedisCommand): ClientLibrary | null =>
+export const scriptDialectOf = (command: RedisCommand): ClientLibrary | null =>
   libraryOfScriptForm(scriptFormOf(command));
 
 const SCRIPT_OPTIONS = new Map<string, 'arguments' | 'keys'>([

@@ -18,6 +18,7 @@ import { HelperGraph, type HelpersState } from './helpers/graph.js';
 import { languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { codeOf, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
+import { grammarErrorsOf } from '../frontends/parse/javascript.js';
 import { exceedsHeap } from '../frontends/parse/limits.js';
 import { lazy } from '../support/once.js';
 import { LAYOUT } from '../workspace/store.js';
@@ -145,9 +146,19 @@ export class ProjectModel implements Model {
       throw new HeapError();
     }
     const parsed = this.parseText(path, text, 'verify');
-    return parsed instanceof Error || 'hasGrammarErrors' in parsed.sourceCode.ast
-      ? null
-      : parsed.sourceCode.ast;
+    if (parsed instanceof Error) return null;
+    // An edit may keep an error that the file had, such as the `return` of a pasted function body, but add none.
+    const errors = grammarErrorsOf(parsed.sourceCode.ast);
+    const before =
+      errors &&
+      this.parseText(
+        path,
+        this.adopted?.path === path ? this.adopted.sourceCode.text : this.workspace.store.readText(path),
+        'compare',
+      );
+    const isKept =
+      !before || (!(before instanceof Error) && grammarErrorsOf(before.sourceCode.ast) === errors);
+    return isKept ? parsed.sourceCode.ast : null;
   }
 
   open(path: string): OpenFile | null {

@@ -107,7 +107,7 @@ export async function releaseLocksOf(owner: string) {
     {
       name: 'stored and never read',
       code: release('const freed = await redis.eval(UNLOCK, 1, key, token);'),
-      errors: unchecked(4),
+      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
     },
     {
       name: 'node-redis',

@@ -23,6 +23,8 @@ export interface ScriptOutline {
   readonly argumentReads: readonly number[];
   /** True if the script is nothing but a DEL of `KEYS[1]`. */
   readonly onlyDeletes: boolean;
+  /** True if it deletes `KEYS[1]` on the one condition that its value is `ARGV[1]`, or is not. It does nothing else. */
+  readonly isCompareAndDelete: boolean;
   /** True if it returns the reply of its DEL, and otherwise 0. */
   readonly returnsCount: boolean;
 }
@@ -69,9 +71,32 @@ export function outlineScript(text: string): ScriptOutline | null {
     hasModeArgument: listCompared(true).length > 0,
     argumentReads: nodes.flatMap((node) => positionIn('ARGV', node) ?? []),
     onlyDeletes: others.length === 0 && !!only && isDeleteOf(1, only),
+    isCompareAndDelete: isCompareAndDelete(nodes, calls),
     returnsCount:
       results.some(isDelete) && results.some((node) => node.type === 'NumericLiteral' && node.value === 0),
   };
+}
+
+function isCompareAndDelete(
+  nodes: readonly lua.Node[],
+  [read, remove, other]: lua.CallExpression[],
+): boolean {
+  const [comparison, ...operations] = nodes.filter((node) => 'operator' in node);
+  const isToken = (node: lua.Node): boolean => positionIn('ARGV', node) === 1;
+  return (
+    !!read &&
+    specOf(read) === commandSpec('get') &&
+    isOnlyOn(1, read) &&
+    isDeleteOf(1, remove) &&
+    !other &&
+    nodes.filter(isCall).length === 2 &&
+    nodes.filter((node) => node.type === 'IfClause' || node.type === 'ElseifClause').length === 1 &&
+    operations.length === 0 &&
+    comparison?.type === 'BinaryExpression' &&
+    /^[=~]=$/.test(comparison.operator) &&
+    [comparison.left, comparison.right].every((side) => !('raw' in side)) &&
+    nodes.some(isToken)
+  );
 }
 
 function describeNode(node: lua.Node): string[] {

@@ -1,9 +1,10 @@
 /** The kinds of fix for JavaScript and TypeScript, in the order in which they are tried. `explain-fix` prints their names. */
-import { hasTrait } from 'lockproof-engine';
+import { hasTrait, type Defect } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { findFallbackUser } from '../../project/helpers/fallback-users.js';
 import { lifetimeOf } from '../../project/helpers/token-callers.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
@@ -12,6 +13,8 @@ import type { FixRequest } from '../request.js';
 import type { Check } from './atomic/checked-value.js';
 import { findCheck, listCheckFixes, parsesValue } from './atomic/index.js';
 import { fixerOf, locateFinding } from './fixers.js';
+import { listLoneAcquireFixes } from './half/lone-acquire.js';
+import { listRuntimeReleases } from './half/runtime-release.js';
 import { listOwnerComparisons } from './owner/index.js';
 import { listRenewals } from './renewal/index.js';
 import { noteBrokenTests } from './tests/index.js';
@@ -35,6 +38,11 @@ const onLock =
   (_, lock) =>
     lock ? list(lock) : [];
 
+const forMessage =
+  (id: Defect, list: (file: OpenFile, lock: FileLock, reported: Node) => Iterable<Candidate>): Strategy =>
+  ({ messageId, file, lock, node }) =>
+    messageId === id && lock ? list(file, lock, node) : [];
+
 const STRATEGIES = [
   // Renews a lease that already has a token.
   ['renewal', listRenewals],
@@ -52,6 +60,10 @@ const STRATEGIES = [
   ['oneRequest', onLock(({ request }) => fixEachRequest(request))],
   // Lets any other command compare the value that is stored already, such as a leader's id.
   ['storedOwner', onLock((attempt) => (isUncheckedHold(attempt) ? [] : listStoredOwners(attempt)))],
+  // Gives a token to an acquire that has no release.
+  ['loneAcquire', forMessage('acquireWithoutToken', listLoneAcquireFixes)],
+  // Lets the runtime send a compare-and-delete whose reply is dropped.
+  ['runtimeRelease', forMessage('uncheckedRelease', listRuntimeReleases)],
   // Edits only the code around the finding. See `fixers.ts`.
   ['local', listLocalFixes],
 ] as const satisfies readonly (readonly [string, Strategy])[];

@@ -43,6 +43,7 @@ interface Subjects {
 type PlainKind =
   | 'correctCall'
   | 'declareCopy'
+  | 'leaseAlone'
   | 'mergeAcquire'
   | 'narrow'
   | 'other'

@@ -110,6 +110,15 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
       ...ERRORS,
     },
   },
+  leaseAlone: {
+    edit: 'Acquire a lease that is left to expire, in place of a SET without a release',
+    premises: {
+      ...CLIENT,
+      'The key is spelled out, and no other code uses it.': [noted('keyNotSpelled', 'keyUsedElsewhere')],
+      'The runtime accepts the TTL, and the old value named nobody.': [noted('leaseTtl', 'newValue')],
+      ...ERRORS,
+    },
+  },
   narrow: {
     edit: 'Let a command compare the value on which its check has passed',
     premises: {

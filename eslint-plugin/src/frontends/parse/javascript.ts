@@ -65,10 +65,16 @@ export function parseJavaScript(text: string, path: string): Program {
   const [first] = failures;
   // Transpilers accept grammar errors such as a required parameter after an optional one.
   if (first && /\.[cm]?tsx?$/i.test(path) && isComplete(first))
-    return Object.assign(toProgram(first, 'module'), { hasGrammarErrors: true });
+    return Object.assign(toProgram(first, 'module'), {
+      grammarErrors: first.errors.map(({ message }) => message).join('\n'),
+    });
   const error = first?.errors[0];
   throw new ParseError(error?.message ?? '', new LineMap(text).positionAt(error?.labels[0]?.start ?? 0).line);
 }
+
+/** The errors that the parser has recovered from; empty if there are none. */
+export const grammarErrorsOf = (program: Program): string =>
+  'grammarErrors' in program ? String(program.grammarErrors) : '';
 
 /** A fatal error empties the tree, and a lexical one ends it early, so a complete tree continues beyond every error. */
 function isComplete({ program, errors }: ParseResult): boolean {

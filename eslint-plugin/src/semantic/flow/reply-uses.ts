@@ -143,6 +143,7 @@ export function conditionsOf(child: Node): Condition[] {
         ? [[parent.left, parent.operator === '&&']]
         : [];
     case 'BlockStatement':
+    case 'Program':
       return parent.body
         .filter(({ range }) => range[1] <= child.range[0])
         .reverse()

@@ -11,6 +11,7 @@ import {
 } from 'lockproof-engine/clients';
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains, endsWithThrow, propertyName } from 'lockproof-engine/syntax';
+import { scriptDialectOf } from '../../../locks/dialects.js';
 import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
@@ -41,7 +42,7 @@ import { isLogCall } from '../../../semantic/effects/logging.js';
 import { DISPATCH, PROJECT } from '../../../semantic/reach.js';
 import { referencesTo } from '../../../semantic/resolution/references.js';
 import { holderOf, isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
+import { commandAt, fileOf, isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { onlyStatementOf } from '../../../semantic/syntax/statements.js';
 import { targetsOf } from '../../../semantic/resolution/targets.js';
 import { annotationOf, hasOwnShape } from '../../../semantic/types/type-annotations.js';
@@ -131,6 +132,12 @@ export function assertDeclaredAsProvided(receiver: Node | null): void {
 export const findSpelledLibrary = (receiver: Node): ClientLibrary | null =>
   libraryOfSpelling(listSets(receiver).find(({ options }) => options.nx)?.options.spelling ?? 'none');
 
+/** The library that takes the keys of a script as this call passes them. */
+function findLibraryOfScript(call: CallExpression): ClientLibrary | null {
+  const command = commandAt(call);
+  return command ? scriptDialectOf(command) : null;
+}
+
 /** The commands that the file sends through this client. */
 export function listCommandsOn(client: Node): RedisCommand[] {
   const { commands } = fileOf(client).facts();
@@ -167,7 +174,11 @@ export function traceClient(receiver: Node, call: CallExpression, isNodeStyle = 
     !dependsOn(path, 'ioredis') &&
     dependsOn(path, 'redis') &&
     !hasPromises(call, 'node-redis', true);
-  const library = traced ?? (isOldNodeRedis ? 'node-redis' : findSpelledLibrary(receiver)) ?? provided;
+  const library =
+    traced ??
+    (isOldNodeRedis ? 'node-redis' : findSpelledLibrary(receiver)) ??
+    provided ??
+    findLibraryOfScript(call);
   const isInstalled = (): boolean =>
     isOldNodeRedis || (!!library && packagesOf(library).some((name) => installedMajor(path, name) !== null));
   const isKnown =

@@ -8,13 +8,13 @@ import { moduleTypeOf } from '../../../workspace/packages.js';
 export type Syntax = 'import' | 'require' | 'import =';
 
 /** Decides by the file's own syntax, then its extension, then its package, because a linter's `sourceType` is often wrong. */
-export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax | null {
+export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax {
   const written = writtenSyntax(sourceCode);
   if (written) return written;
   if (filename.endsWith('.cts')) return 'import =';
   if (/\.(?:tsx?|vue|svelte|astro)$/.test(filename)) return 'import';
-  const type = moduleTypeOf(filename);
-  return type && (type === 'module' ? 'import' : 'require');
+  // Outside a package, Node.js takes a file with an import for a module.
+  return moduleTypeOf(filename) === 'commonjs' ? 'require' : 'import';
 }
 
 const writtenSyntax = once((sourceCode: SourceCode): Syntax | null => {

@@ -9,8 +9,8 @@ import { isLogCall } from '../../../semantic/effects/logging.js';
 import { callersOf } from '../../../semantic/resolution/references.js';
 import { holderOf, isDropped, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { hasNodeOfType, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import { asConstant } from '../../../semantic/syntax/variables.js';
+import { statementOf, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
+import { asConstant, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, Obstacle, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { matchHeldFlag } from '../command/match/held.js';
@@ -49,6 +49,19 @@ export function warnWhenLost(
   if (command?.callback) {
     if (held) decline('answersCallback', call);
     return { title: 'warnWhenLost', edits: tag('recordLoss', checkReplyInCallback(names, command, warning)) };
+  }
+  const unread = asConstant(holderOf(replyNode(call)));
+  const declaration =
+    unread &&
+    readsOf(unread).length === 0 &&
+    replyNode(call) !== call &&
+    statementStartingWith(replyNode(call));
+  if (declaration) {
+    const check = ifStatement(declaration, condition + writeIsFailure(call, unread.name), warning);
+    return {
+      title: 'warnWhenLost',
+      edits: tag('recordLoss', [...(flag?.edits ?? []), insertAfter(declaration, check)]),
+    };
   }
   const batch = command?.queued ? findBatchReply(command) : null;
   if (!batch && !isDropped(call)) decline('replyPassedOn', call);

@@ -10,7 +10,7 @@ import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../sem
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, mayLackRandomUuid, RUNTIME } from '../../manifest.js';
-import { decline, tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
+import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { specifierOf } from '../import/syntax.js';
 import { insertBefore, lines, stringLiteral } from './edits.js';
@@ -42,6 +42,12 @@ export class Names {
   private readonly locals: { name: string; scope: Node }[] = [];
   private readonly imports = new Map<string, Import>();
   private readonly constants = new Map<string, { name: string; code: string; firstUse: Node }>();
+  private readonly notes: Caveat[] = [];
+
+  /** Says why the draft declares a script. One reason is enough. */
+  note(change: Caveat['change']): void {
+    this.notes[0] ??= { change };
+  }
 
   /** The first of the wanted names that neither shadows nor is shadowed within a block or function. */
   declare(place: Node, ...wanted: [string, ...string[]]): string {
@@ -118,7 +124,11 @@ export class Names {
   }
 
   /** The imports and constants in front of a draft's other edits, and the files that import the runtime. */
-  finish(edits: readonly TaggedEdit[] = []): { edits: TaggedEdit[]; importsRuntime: string[] } {
+  finish(edits: readonly TaggedEdit[] = []): {
+    edits: TaggedEdit[];
+    importsRuntime: string[];
+    notes: Caveat[];
+  } {
     const imports = [...this.imports.values()].sort(
       (a, b) => Number(a.source === RUNTIME) - Number(b.source === RUNTIME),
     );
@@ -140,6 +150,7 @@ export class Names {
     return {
       edits: [...tag('support', [...importEdits.map(separate), ...constants]), ...edits],
       importsRuntime: imports.filter(({ source }) => source.startsWith(RUNTIME)).map(pathOf),
+      notes: this.notes,
     };
   }
 }

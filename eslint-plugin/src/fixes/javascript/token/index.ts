@@ -149,7 +149,10 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
     title: request ? 'passToken' : titleOf(plan),
     caveats: [...caveats, ...doubts],
     ...(plan.changesValue && { tokenRoutes: leader ? [] : routes }),
-    ...(request && { moved: asMoved(request), notes: listLastingFallbacks(plan, request.route) }),
+    ...(request && {
+      moved: asMoved(request),
+      notes: [...(written.notes ?? []), ...listLastingFallbacks(plan, request.route)],
+    }),
     ...(move && {
       signatures: listSignatureChanges(move),
       firstStep: (path: string) => draftFirstStep(lock, move, keepsRedisErrors, path),

@@ -83,7 +83,7 @@ export function matchInlineLock(sites: readonly Site[]): InlineLock | null {
 }
 
 /** True for a SET NX that the runtime's acquire can replace without losing an effect, an option or a comment. */
-function isPlainAcquire({ command: { options }, call, key, value }: JavaScriptUse): boolean {
+export function isPlainAcquire({ command: { options }, call, key, value }: JavaScriptUse): boolean {
   const hasPlainOptions = options.nx && !options.get && !options.hidden;
   const isPlainCall = !isOptionalChain(call) && sourceOf(call).getCommentsInside(call).length === 0;
   return hasPlainOptions && isPlainCall && suitsRuntime(key) && !!value && isPure(value);
@@ -109,12 +109,21 @@ export function carryInLease(
   const plan = new TokenPlan();
   const { call } = acquire;
   const name = bindResult(plan, { call, readers: [release.call], wanted: ['lease', 'lockLease'] });
-  const args = [clientText(acquire), textOf(acquire.key), [writeTtlOption(ttlMs), ...options]];
-  const code = writeCall(plan.names.import(call, 'tryAcquireLease'), args);
+  const code = writeTryAcquire(plan.names, acquire, ttlMs, options);
   plan.edits.push(...tag({ kind: 'compare', acquires: [] }, [replaceRange(statement, call.range, code)]));
   plan.refs.set(release, { ...stringRef(name), isLease: true });
   plan.changesValue = true;
   return plan;
+}
+
+export function writeTryAcquire(
+  names: Names,
+  acquire: JavaScriptUse,
+  ttlMs: string,
+  options: readonly string[] = [],
+): string {
+  const args = [clientText(acquire), textOf(acquire.key), [writeTtlOption(ttlMs), ...options]];
+  return writeCall(names.import(acquire.call, 'tryAcquireLease'), args);
 }
 
 const writeTtlOption = (ttlMs: string): string => (ttlMs === 'ttlMs' ? ttlMs : `ttlMs: ${ttlMs}`);

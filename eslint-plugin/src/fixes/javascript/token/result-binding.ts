@@ -7,7 +7,7 @@ import { statementStartingWith } from '../../../semantic/syntax/statements.js';
 import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, Variable } from '../../../support/types.js';
 import { decline, tag, type DraftEdit } from '../../plan/draft.js';
-import { lines, prepend, replace, replaceRange } from '../text/edits.js';
+import { insertAfter, lines, prepend, replace, replaceRange } from '../text/edits.js';
 import type { TokenPlan } from './plan.js';
 
 export interface ResultBinding {
@@ -15,10 +15,12 @@ export interface ResultBinding {
   /** The places that need the result. */
   readonly readers: readonly Node[];
   readonly wanted: [string, ...string[]];
+  /** The lines that follow the constant. */
+  readonly writeNext?: (name: string) => string[];
 }
 
 /** Stores the result in a constant that all readers see, adapts its tests, and returns its name. */
-export function bindResult(plan: TokenPlan, { call, readers, wanted }: ResultBinding): string {
+export function bindResult(plan: TokenPlan, { call, readers, wanted, writeNext }: ResultBinding): string {
   const reply = replyNode(call);
   if (reply.type !== 'AwaitExpression') decline('notAwaited', call);
   const test = widenTest(reply);
@@ -28,9 +30,15 @@ export function bindResult(plan: TokenPlan, { call, readers, wanted }: ResultBin
     decline('noCommonScope', call);
   const name =
     variable && wanted.includes(variable.name) ? variable.name : plan.names.declare(scope, ...wanted);
-  plan.edits.push(
-    ...tag('support', variable ? rebindFlag(variable, call, name) : hoist(reply, statement, name)),
-  );
+  const next = writeNext?.(name) ?? [];
+  const writeInPlace = (edits: DraftEdit[]): DraftEdit[] =>
+    next.length > 0 ? [...edits, insertAfter(statement, lines(...next))] : edits;
+  const edits = variable
+    ? writeInPlace(rebindFlag(variable, call, name))
+    : reply.parent.type === 'ExpressionStatement'
+      ? writeInPlace([prepend(reply, `const ${name} = `)])
+      : hoist(reply, statement, name, next);
+  plan.edits.push(...tag('support', edits));
   return name;
 }
 
@@ -49,13 +57,16 @@ const widenToLogical = (node: Node): Node =>
     : node;
 
 /** The call's own text stays in place, so that other edits may change its arguments. */
-function hoist(reply: Node, statement: Node, name: string): DraftEdit[] {
+function hoist(reply: Node, statement: Node, name: string, next: readonly string[]): DraftEdit[] {
   const test = widenTest(reply);
-  if (reply.parent?.type === 'ExpressionStatement') return [prepend(reply, `const ${name} = `)];
   const head = sourceOf(reply).text.slice(statement.range[0], test.node.range[0]);
   return [
     replaceRange(statement, [statement.range[0], reply.range[0]], `const ${name} = `),
-    replaceRange(statement, [reply.range[1], test.node.range[1]], lines(';', head + writeTest(test, name))),
+    replaceRange(
+      statement,
+      [reply.range[1], test.node.range[1]],
+      lines(';', ...next, head + writeTest(test, name)),
+    ),
   ];
 }
 

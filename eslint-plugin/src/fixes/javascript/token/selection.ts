@@ -1,5 +1,5 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
-import { isForcedName } from 'lockproof-engine/vocabulary';
+import { isForcedName, withoutWordsOf } from 'lockproof-engine/vocabulary';
 import type { LockDescription } from '../../../project/description/lock.js';
 import {
   chainOf,
@@ -80,13 +80,19 @@ export function selectLock(lock: KeyUses & LockDescription, reported: Node): Sel
 function selectSites(all: readonly Site[], reported: Node): Pick<SelectedLock, 'leader' | 'sites'> {
   const sites = selectRequests(all, reported);
   const inFile = all.filter(
-    (site) => site.use.path === sites[0]?.use.path && !isForced(site) && !takesOver(site, all),
+    (site) => site.use.path === sites[0]?.use.path && !isForced(site, all) && !takesOver(site, all),
   );
   const leader = sites.every((site) => inFile.includes(site)) ? findHoldingInstance(inFile) : null;
   return { sites: leader ? inFile : sites, leader };
 }
 
-const isForced = ({ call }: Site): boolean => placeOf(call).names.some(isForcedName);
+/** A word that an acquire shares with the only release names their lock, as in `enterAdminExport` and `releaseAdminExport`. */
+function isForced({ call, use }: Site, all: readonly Site[]): boolean {
+  const hasOneRelease = all.filter((site) => site.use.role === 'release').length === 1;
+  const others = hasOneRelease ? all.filter((site) => site.use.role !== use.role) : [];
+  const lockNames = others.map((site) => placeOf(site.call).names[0]).join(' ');
+  return placeOf(call).names.some((name) => isForcedName(withoutWordsOf(lockNames, name)));
+}
 
 /** True for a blind release that clears the way for an acquire, whatever the process has recorded. It is meant for another holder's key. */
 export function takesOver(site: Site, all: readonly Site[]): boolean {
@@ -119,7 +125,8 @@ function selectRequests(all: readonly Site[], reported: Node): Site[] {
     if (!isPaired(root) && !starts.includes(root)) return [];
     const inFile = all.filter(({ use }) => use.path === root.use.path);
     const neighbours = (root.helper ? inFile : []).filter(
-      (other) => !isPaired(other) && other.helper && other.use.role !== 'compareOwner' && !isForced(other),
+      (other) =>
+        !isPaired(other) && other.helper && other.use.role !== 'compareOwner' && !isForced(other, all),
     );
     // A shutdown hook ends the requests of its file.
     const ended = inFile.filter(isAcquire).filter(isPaired);

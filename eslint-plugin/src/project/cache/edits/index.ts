@@ -7,6 +7,7 @@
  */
 import { untracked } from 'lockproof-engine/reads';
 import type { ParsedFile } from '../../../frontends/parse/index.js';
+import { grammarErrorsOf } from '../../../frontends/parse/javascript.js';
 import { bodyOf, observeFile, outlineOf, type Lookup } from '../../../frontends/parse/observed.js';
 import { listParts } from '../../../frontends/parse/parts.js';
 import type { Range } from '../../../support/types.js';
@@ -174,7 +175,7 @@ export class Edits {
 }
 
 function toVersion(parsed: ParsedFile | Error): Version | null {
-  if (parsed instanceof Error || 'hasGrammarErrors' in parsed.sourceCode.ast) return null;
+  if (parsed instanceof Error || grammarErrorsOf(parsed.sourceCode.ast)) return null;
   const { text, ast } = parsed.sourceCode;
   return { text, program: ast, parts: listParts(parsed.sourceCode) };
 }

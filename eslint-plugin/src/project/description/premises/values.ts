@@ -75,7 +75,7 @@ export const listEncoders = (acquire: Site): Objection[] =>
   ]);
 
 /** True for an owner that may come straight from an unset variable of the environment. A client stores `''` for it, or refuses it. */
-function mayBeUnset(value: Node): boolean {
+export function mayBeUnset(value: Node): boolean {
   const isSetting = (node: Node): boolean => !!qualifiedNameOf(unwrap(node))?.startsWith('process.env.');
   const sources = [value, resolve(value), ...valuesOf(value).flatMap(({ node }) => node ?? [])];
   const hasFallback = (node: Node): boolean =>

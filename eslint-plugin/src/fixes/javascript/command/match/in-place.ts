@@ -41,7 +41,12 @@ export function matchQueued(use: JavaScriptUse, token: TokenRef, keepsCheck: boo
   const keepsReply = (!!exec && isDropped(exec)) || !repliesWithBooleans(command, channel.library);
   const ttl = keepsCheck && role === 'renew' && command.op === 'expire' && keepsReply ? ttlOf(use) : null;
   return method && (role === 'release' || ttl)
-    ? { kind: 'queued', method, doubts: channel.doubts, script: { ...matchScript(channel, method), ttl } }
+    ? {
+        kind: 'queued',
+        method,
+        doubts: channel.doubts,
+        script: { ...matchScript(channel, method, 'luaForBatch'), ttl },
+      }
     : null;
 }
 
@@ -73,6 +78,6 @@ export function matchCallback(
     return null;
   if (!(isRelease ? operands.length === 1 : ttl) || (token.isNullable && !keepsCheck)) return null;
   if (!callback && !isDropped(call)) return null;
-  const script = { ...matchScript(channel, method), ttl };
+  const script = { ...matchScript(channel, method, 'luaForCallback'), ttl };
   return { kind: 'callback', method, last, hasCallback: !!callback, doubts: channel.doubts, script };
 }

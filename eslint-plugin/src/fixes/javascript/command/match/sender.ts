@@ -12,10 +12,11 @@ import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../../sem
 import { statementOf, statementStartingWith } from '../../../../semantic/syntax/statements.js';
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import { mayImportRuntime } from '../../../manifest.js';
+import { mayImportRuntime, supportsRuntime } from '../../../manifest.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
+import type { LuaNote } from '../lua-notes.js';
 import { Names } from '../../text/names.js';
 import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../operands.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
@@ -32,6 +33,8 @@ export interface Script {
   readonly newValue: Node | null;
   /** True if a renewal also sets a missing key. */
   readonly takesFreeKey?: boolean;
+  /** Why the runtime does not send the command. */
+  readonly note: LuaNote;
 }
 
 export type DirectSender = {
@@ -77,7 +80,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
   const requires = isOptionalChain(call) ? [receiver.client] : [];
   if (needs.takesFreeKey) {
-    const script = { ...matchScript(channel, call), ttl, takesFreeKey: true };
+    const script = { ...matchScript(channel, call, 'luaForNewValue'), ttl, takesFreeKey: true };
     return { kind: 'script', script, ...receiver, requires, doubts };
   }
   // The runtime rejects when Redis stalls, where the client would have waited.
@@ -85,19 +88,26 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   // The runtime would refuse a stub, which can be given an `eval`.
   const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
   const errorTest = ttl || throws ? findTestOfError(call) : undefined;
-  const prefersRuntime =
-    !errorTest &&
-    !mayBeStub &&
-    !servesNonHolders &&
-    !hasQueuedTwin(use, all) &&
-    mayImportRuntime(fileOf(call)) &&
-    (within?.oneKey ? within.oneKey.type === 'string' : suitsRuntime(key)) &&
-    !mayCrash() &&
-    (!!ttl || !hasRacingHandler(call));
-  // The runtime stores no new value, but only it can tell how an unidentified client spells `eval`.
-  if (newValue || needsScript || !channel.suitsRuntime || (library && !token.isLease && !prefersRuntime)) {
+  const findObstacle = (): LuaNote | null => {
+    if (newValue) return 'luaForNewValue';
+    if (needsScript) return 'luaForRecord';
+    if (!channel.suitsRuntime) return 'luaForClient';
+    // Only the runtime can tell how an unidentified client spells `eval`.
+    if (!library || token.isLease) return null;
+    if (!mayImportRuntime(fileOf(call)))
+      return supportsRuntime(fileOf(call)) ? 'luaForDevDependency' : 'luaForOldNode';
+    if (errorTest) return 'luaForError';
+    if (mayBeStub) return 'luaForClient';
+    if (servesNonHolders) return 'luaForNonHolders';
+    if (hasQueuedTwin(use, all)) return 'luaForBatch';
+    if (within?.oneKey ? within.oneKey.type !== 'string' : !suitsRuntime(key)) return 'luaForKey';
+    if (mayCrash()) return 'luaForRejection';
+    return !ttl && hasRacingHandler(call) ? 'luaForOrder' : null;
+  };
+  const note = findObstacle();
+  if (note) {
     if (token.isNullable && !newValue) requires.push(unquotedTextOf(token));
-    const script = { ...matchScript(channel, call), ttl, newValue };
+    const script = { ...matchScript(channel, call, note), ttl, newValue };
     const keepsReply = isDropped(call) || (!use.guard && requires.length === 0);
     const takesToken = token.isString || !isTypeScript(call);
     const helper =
@@ -136,8 +146,9 @@ const hasQueuedTwin = ({ call, path, role }: JavaScriptUse, all: readonly Site[]
     .some(({ use }) => use.command.queued && !use.isAtomic && use.role === role && use.path === path);
 
 /** The script of a release. */
-export const matchScript = (channel: Channel, at: Node): Script => ({
+export const matchScript = (channel: Channel, at: Node, note: LuaNote): Script => ({
   channel,
+  note,
   form: channel.form ?? decline('otherClient', at),
   ttl: null,
   newValue: null,

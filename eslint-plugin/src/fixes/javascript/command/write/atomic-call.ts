@@ -7,10 +7,11 @@
 import { dialectOf } from 'lockproof-engine/clients';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { KEEP_SCRIPT } from '../../../../project/description/uses/keep-script.js';
-import { isTypeScript, textOf } from '../../../../semantic/sources.js';
+import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { membersOf } from '../../../../semantic/syntax/ast.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node } from '../../../../support/types.js';
+import { hasRuntime } from '../../../manifest.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import {
   append,
@@ -118,6 +119,7 @@ function declareEval(shape: Shape, form: ArgumentForm): DraftEdit[] {
 /** The arguments with which a client runs the script itself. */
 export function listScriptArguments(script: Script, target: Target): (string | string[])[] {
   const { use, element: key = textOf(use.key) } = target;
+  if (hasRuntime(fileOf(use.call))) target.names.note(script.note);
   const [name, values] = [declareScript(script, target), writeArgv(script, target)];
   return listEvalArguments(script.form, use.call, name, key, values);
 }

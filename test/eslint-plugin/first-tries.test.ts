@@ -1,0 +1,45 @@
+/** The snippets with which people first try the rules. Their labels are model-labelled. */
+import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import tsParser from '@typescript-eslint/parser';
+import { Linter } from 'eslint';
+import { expect, test } from 'vitest';
+import { plugin } from './plugin.js';
+import { inProject } from './rules/projects.js';
+
+const SNIPPETS = readFileSync(new URL('fixtures/first-tries.txt', import.meta.url), 'utf8')
+  .split(/^-- /m)
+  .slice(1)
+  .map((text) => {
+    const [, rule = '', extension = '', title = '', code = ''] =
+      /^(\S+) (\w+): (.*?) --\r?\n([^]*)$/.exec(text) ?? [];
+    return { rule, extension, title, code };
+  });
+
+/** No fix rewrites a GET that answers a callback, or a promisified method of an unknown client. */
+const REPAIRED_BY_HAND = ['a callback unlock in two steps', 'a release through promisified commands'];
+
+const PROJECT = dirname(inProject({ ioredis: '^5', lockproof: '*', redis: '^5' }));
+
+/** Without a folder, the file has a bare name and no project, as under RuleTester. */
+function lint({ code, extension }: (typeof SNIPPETS)[number], folder = '', lockproof = {}) {
+  const config = { files: ['**/*.{js,ts}'], languageOptions: { parser: tsParser }, settings: { lockproof } };
+  const filename = join(folder, `snippet.${extension}`);
+  return new Linter({ cwd: folder || tmpdir() }).verify(code, [config, plugin.configs.ci], { filename });
+}
+
+test.each(SNIPPETS.filter(({ rule }) => rule !== 'none'))('$rule reports $title', (snippet) => {
+  const isOwn = ({ ruleId }: Linter.LintMessage) => ruleId === `lockproof/${snippet.rule}`;
+  expect(lint(snippet).filter(isOwn)).not.toEqual([]);
+  const hasEdit = lint(snippet, PROJECT).some(
+    (report) => isOwn(report) && (report.fix ?? report.suggestions),
+  );
+  expect(hasEdit).toBe(!REPAIRED_BY_HAND.includes(snippet.title));
+});
+
+test.each(SNIPPETS.filter(({ rule }) => rule === 'none'))('no rule reports $title', (snippet) => {
+  expect(lint(snippet)).toEqual([]);
+  // Every text has the name '', so the prefilter selects the file.
+  expect(lint(snippet, PROJECT, { clients: [''] })).toEqual([]);
+});
