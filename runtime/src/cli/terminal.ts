@@ -5,7 +5,7 @@ import { eastAsianWidth } from 'get-east-asian-width';
 
 export type Style = Parameters<typeof styleText>[0];
 
-type Output = NodeJS.WriteStream;
+type Output = Writable & Partial<Pick<NodeJS.WriteStream, 'columns' | 'hasColors' | 'isTTY'>>;
 type Row = readonly [name: string, text: string];
 
 const ESC = '\u001B';
@@ -49,7 +49,7 @@ export class Terminal {
     this.#stderr = stderr;
     this.#writeStdout = stdout.write.bind(stdout);
     this.#writeStderr = stderr.write.bind(stderr);
-    this.#hasColors = stdout.isTTY && stdout.hasColors();
+    this.#hasColors = stdout.isTTY === true && stdout.hasColors?.() === true;
     if (json) this.reserveForJson();
   }
 
@@ -62,7 +62,7 @@ export class Terminal {
         done();
       },
     });
-    await print(new Terminal(false, stream as Output));
+    await print(new Terminal(false, stream));
     return Buffer.concat(chunks).toString();
   }
 
@@ -79,7 +79,7 @@ export class Terminal {
 
   /** The column at which text wraps. */
   get width(): number {
-    return this.#stdout.isTTY ? Math.max(60, this.#stdout.columns) : 110;
+    return this.#stdout.isTTY ? Math.max(60, this.#stdout.columns ?? 0) : 110;
   }
 
   /** Prints a line on stdout, except with `--json`. */
@@ -111,14 +111,16 @@ export class Terminal {
 
   /** True if stderr is a terminal, where `progress` is shown. */
   get isInteractive(): boolean {
-    return this.#stderr.isTTY;
+    return this.#stderr.isTTY === true;
   }
 
   /** Shows a status line that the next output replaces. */
   progress(text: string): void {
     if (!this.isInteractive) return;
     this.#clearProgress();
-    const columns = (this.#stderr.columns || 80) - 1;
+    // A terminal whose size is unknown has 0 columns.
+    const { columns: known = 0 } = this.#stderr;
+    const columns = (known || 80) - 1;
     let line = escapeControls(text).slice(0, columns);
     while (widthOf(line) > columns) line = line.slice(0, -1);
     this.#stderr.write(line);
