@@ -17,6 +17,7 @@ export { mapRange } from '../fixes/plan/apply.js';
 export { formatChange } from '../fixes/format.js';
 export { CONFIG_FILE } from '../workspace/config.js';
 export { buildConfigSchema, validateSettings } from '../rules/config-schema.js';
+export { isRenamed } from './baseline/callers.js';
 export { quoteCode } from './baseline/candidates.js';
 export { readConfiguredBaseline, type Acceptance } from './baseline/configured.js';
 export {
@@ -26,6 +27,7 @@ export {
   type Entry as BaselineEntry,
 } from './baseline/format.js';
 export { subtractBaseline } from './baseline/subtract.js';
+export type { CommentFault } from './comment-faults.js';
 export type { CompletionOptions } from './complete-fix.js';
 export { groupDefects, joinByRepair, type Defect } from './defects.js';
 export { leavesDecision, type Repair, type RepairStep } from '../fixes/repairs/index.js';

@@ -19,6 +19,7 @@ import { CONFIG_FILE, type ProjectConfig } from '../workspace/config.js';
 import type { FileContent } from '../workspace/encoding.js';
 import { consultBaseline, type Acceptance } from './baseline/configured.js';
 import { BaselineQueries } from './baseline/queries.js';
+import { listCommentFaults, type CommentFault } from './comment-faults.js';
 import { completeFix, type CompletionOptions } from './complete-fix.js';
 import { previewCompleteFix } from './complete-preview.js';
 import {
@@ -80,6 +81,13 @@ export class Project {
       if (lock) locks.push(lock);
     }
     return omitHelpers(locks);
+  }
+
+  /** The disable comments of a file that name an unknown rule, or hide nothing. */
+  listCommentFaults(path: string, options: RequestOptions = {}): Promise<CommentFault[]> {
+    return this.session.run(path, options, () =>
+      listCommentFaults(this.session, this.session.workspace.pathOf(path)),
+    );
   }
 
   /** True if the `lockproof.config.json` of a folder has an entry that turns this rule on. */

@@ -24,8 +24,8 @@ import { examineFile, type EnabledRules, type ExaminedFinding } from './dependen
 /** Every rule has these messages under ESLint. */
 export const RECORDED_HELPER: Texts<'baselineConflict' | 'callsRecordedHelper'> = {
   callsRecordedHelper: {
-    en: `The baseline does not list this use of the helper in {{place}}, which has a finding: {{defect}} Run \`${PROGRAM} check\` for the repair. If you have only renamed this file, rename it in the baseline too.`,
-    zh: `基线没有记录对 {{place}} 处辅助函数的这次使用，而它有问题：{{defect}}请运行 \`${PROGRAM} check\` 查看修复方法。如果只是给本文件改了名，请同时修改基线中的文件名。`,
+    en: `The baseline does not list this use of the helper in {{place}}, which has a finding: {{defect}} Run \`${PROGRAM} check\` for the repair. If you have only moved this lock here, change its file in the baseline too.`,
+    zh: `基线没有记录对 {{place}} 处辅助函数的这次使用，而它有问题：{{defect}}请运行 \`${PROGRAM} check\` 查看修复方法。如果只是把这把锁移到了这里，请同时修改基线中的文件名。`,
   },
   baselineConflict: { en: '{{conflict}}.', zh: '{{conflict}}。' },
 };

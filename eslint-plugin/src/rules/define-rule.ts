@@ -124,7 +124,8 @@ function withKey(problem: Problem<string>, { messages }: RuleDefinition, { locks
   return { ...data, key: key ?? data.key ?? describeUnnamedKey(messages[messageId]?.en ?? '') };
 }
 
-export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
+/** All that a rule finds, before comments elsewhere and the reports of helpers take some of it away. */
+export function listUnfilteredReports(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
   const reports: Report[] = [];
   rule.check?.({
     file,
@@ -136,10 +137,14 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     report: (problem) =>
       reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule, file.locks()) }),
   });
+  return reports;
+}
+
+export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
   // A repeated report stays where a comment disables it, or ESLint would call that comment unused.
   const isRepeated = ({ finding, range }: Report): boolean =>
     !!finding && repeatsHelper(file, finding) && !directivesOf(file.sourceCode).isDisabled(rule.name, range);
-  return reports
+  return listUnfilteredReports(rule, file, options)
     .filter((report) => !isCauseDisabled(rule.name, report, file) && !isRepeated(report))
     .flatMap((report) => {
       if (!report.callers) return report;

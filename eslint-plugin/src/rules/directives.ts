@@ -13,7 +13,18 @@ export interface Comment {
   readonly range: Range;
 }
 
+/** One comment that disables rules. */
+export interface Disable {
+  readonly range: Range;
+  readonly isOwn: boolean;
+  /** With their prefix. Empty for all rules. */
+  readonly names: readonly string[];
+  /** @param rule without its prefix */
+  readonly hides: (rule: string, range: Range) => boolean;
+}
+
 export interface Directives {
+  readonly disables: readonly Disable[];
   /** Levels and options that comments set for the whole file. */
   readonly rules: RuleEntries;
   readonly mayDisable: boolean;
@@ -32,8 +43,8 @@ export function readDirectives(text: string, comments: readonly Comment[], under
   const lines = new LineMap(text);
   const lineAt = (offset: number): number => lines.positionAt(offset).line;
   const rules = {};
-  const switches: { offset: number; disables: boolean; isOwn: boolean; names: string[] }[] = [];
-  const singleLines: { line: number; names: string[] }[] = [];
+  const switches: (Omit<Disable, 'hides'> & { disables: boolean })[] = [];
+  const singleLines: (Omit<Disable, 'hides'> & { line: number })[] = [];
   for (const { type, value: content, range } of comments) {
     const isOwn = OWN.test(content);
     if (!isOwn && (underEslint || !OF_ESLINT.test(content))) continue;
@@ -43,32 +54,42 @@ export function readDirectives(text: string, comments: readonly Comment[], under
     const names = Object.keys(parser.parseListConfig(value)).map((name) =>
       isOwn && !name.includes('/') ? RULE_PREFIX + name : name,
     );
-    if (action === 'disable-line') singleLines.push({ line: lineAt(range[1]), names });
+    if (action === 'disable-line') singleLines.push({ range, isOwn, names, line: lineAt(range[1]) });
     else if (action === 'disable-next-line') {
       const end = isOwn ? skipCommentLines(text, comments, range[1]) : range[1];
-      singleLines.push({ line: lineAt(end) + 1, names });
+      singleLines.push({ range, isOwn, names, line: lineAt(end) + 1 });
     }
     // ESLint reads its other directives only in block comments.
     else if (type === 'Line' && !isOwn) continue;
     else if (action === 'disable' || action === 'enable')
-      switches.push({ offset: range[0], disables: action === 'disable', isOwn, names });
+      switches.push({ range, isOwn, names, disables: action === 'disable' });
     else if (label === 'eslint') {
       const parsed = parser.parseJSONLikeConfig(value);
       if (parsed.ok) Object.assign(rules, parsed.config);
     }
   }
-  const covers = (names: string[], rule: string): boolean =>
+  const covers = (names: readonly string[], rule: string): boolean =>
     names.length === 0 || names.includes(RULE_PREFIX + rule);
-  const isLineDisabled = (rule: string, [start]: Range): boolean =>
-    singleLines.some(({ line, names }) => line === lineAt(start) && covers(names, rule));
-  const isDisabled = (rule: string, range: Range): boolean => {
-    // `eslint-enable` does not end a `lockproof-disable`, nor the reverse.
-    const isSwitchedOff = (isOwn: boolean): boolean =>
-      switches.findLast((each) => each.isOwn === isOwn && each.offset <= range[0] && covers(each.names, rule))
-        ?.disables === true;
-    return isSwitchedOff(true) || isSwitchedOff(false) || isLineDisabled(rule, range);
-  };
+  // `eslint-enable` does not end a `lockproof-disable`, nor the reverse.
+  const findSwitch = (isOwn: boolean, rule: string, [start]: Range): object | undefined =>
+    switches.findLast((each) => each.isOwn === isOwn && each.range[0] <= start && covers(each.names, rule));
+  const onLines = singleLines.map(({ line, ...comment }): Disable => ({
+    ...comment,
+    hides: (rule, [start]) => line === lineAt(start) && covers(comment.names, rule),
+  }));
+  const onRegions = switches
+    .filter(({ disables }) => disables)
+    .map((each): Disable => ({
+      ...each,
+      hides: (rule, range) => findSwitch(each.isOwn, rule, range) === each,
+    }));
+  const disables = [...onRegions, ...onLines];
+  const isLineDisabled = (rule: string, range: Range): boolean =>
+    onLines.some(({ hides }) => hides(rule, range));
+  const isDisabled = (rule: string, range: Range): boolean =>
+    disables.some(({ hides }) => hides(rule, range));
   return {
+    disables,
     rules,
     mayDisable: switches.length + singleLines.length > 0,
     isDisabled,

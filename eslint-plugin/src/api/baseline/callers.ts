@@ -9,7 +9,13 @@ export interface Caller {
   readonly key: string | null;
   /** The function around the call. */
   readonly within: string | null;
+  /** The stored record, if this one has followed a renamed file. */
+  readonly origin?: Caller;
 }
+
+/** In another file, only the same key shows the same lock. */
+export const isRenamed = ({ file, origin }: { file: string; origin?: { file: string } }): boolean =>
+  origin !== undefined && origin.file !== file;
 
 export function isCaller(value: unknown): value is Caller {
   const { file, key, within } = (value ?? {}) as Record<string, unknown>;
@@ -20,7 +26,7 @@ export const isInSameFunction = ({ file, within }: Caller, call: HelperReference
   file === call.path && within === call.within;
 
 export const mayBeRecordOf = (caller: Caller, call: HelperReference): boolean =>
-  isInSameFunction(caller, call) && isRereadKey(caller.key, call.keyPattern);
+  isInSameFunction(caller, call) && !isRenamed(caller) && isRereadKey(caller.key, call.keyPattern);
 
 const isRecordOf = (caller: Caller, call: HelperReference): boolean =>
   isInSameFunction(caller, call) && caller.key === call.keyPattern;
@@ -36,14 +42,14 @@ export function claimCallers(
 ): { claimed: ReadonlySet<Caller>; newCalls: HelperReference[] } {
   const isGone = (caller: Caller): boolean =>
     !stillAcquires(caller) && !calls.some((call) => isRecordOf(caller, call));
-  const isRenamed: typeof isRecordOf = (caller, { path, keyPattern }) =>
+  const hasNewName: typeof isRecordOf = (caller, { path, keyPattern }) =>
     caller.file === path && keyPattern !== null && caller.key === keyPattern && isGone(caller);
   const records = exactKeysFirst(recorded);
   const byLock = groupBy(calls, ({ anchor, keyPattern }) => [anchor.path, anchor.range, keyPattern].join());
   const claimed = new Set<Caller>();
   let locks = [...byLock.values()].sort((a, b) => b.length - a.length);
   // Unchanged locks claim their records first, so that the new one is named.
-  for (const matches of [isRecordOf, mayBeRecordOf, isRenamed])
+  for (const matches of [isRecordOf, mayBeRecordOf, hasNewName])
     locks = locks.filter((lock) => {
       const free = records.filter(
         (caller) => !claimed.has(caller) && lock.some((call) => matches(caller, call)),

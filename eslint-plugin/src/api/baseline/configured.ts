@@ -12,6 +12,7 @@ import { containsWords } from '../../workspace/words.js';
 import { quoteCode, type BareFinding, type Findings } from './candidates.js';
 import { BaselineConflict, readBaseline, type Entry } from './format.js';
 import { listFormerReports } from './former-reports.js';
+import { followRenames } from './renames.js';
 import { subtractBaseline } from './subtract.js';
 import { mayStandFor } from './moved.js';
 import { mayHaveBeenUnseen } from './unseen-calls.js';
@@ -30,6 +31,10 @@ export function readConfiguredBaseline({ baseline }: Pick<ProjectConfig, 'baseli
     zh: `"baseline" 指定的文件不存在。请删除该配置项，或用 \`${command}\` 记录基线`,
   });
 }
+
+/** The baseline of a file's configuration, with the present names of its files. */
+const readFollowed = (model: Model, path: string): readonly Entry[] =>
+  followRenames(model, readConfiguredBaseline(model.workspace.configOf(path)), path);
 
 /** A host's view of the files. */
 export interface FileResults {
@@ -94,10 +99,10 @@ export const listFormerPlaces = (
 
 /** True if a file may use a recorded helper, although it shows no lock. @param text need not be saved */
 export function mayUseRecordedHelper(model: Model, path: string, text: string): boolean {
-  const config = model.workspace.configOf(path);
+  if (!model.workspace.configOf(path).baseline) return false;
   // The files that have a lock report an invalid baseline.
   return recoverFrom(ConfigError, false, () =>
-    listReaches(model, readConfiguredBaseline(config)).some(
+    listReaches(model, readFollowed(model, path)).some(
       ({ files, names }) => files.includes(path) || names.some((name) => containsWords(text, name)),
     ),
   );
@@ -116,10 +121,10 @@ export function consultBaseline(model: Model, path: string, results: FileResults
 function findAccepted(model: Model, path: string, results: FileResults): Acceptance {
   const { workspace } = model;
   const entriesOf = (file: string): readonly Entry[] =>
-    readConfiguredBaseline(workspace.configOf(file)).filter((entry) => entry.file === file);
+    readFollowed(model, file).filter((entry) => entry.file === file);
   const users = new Set([path]);
   const referencesTo = (finding: BareFinding): HelperReference[] => listLockReferences(model, finding, users);
-  const configured = readConfiguredBaseline(workspace.configOf(path));
+  const configured = readFollowed(model, path);
   const helpers = [...results.helpers, ...listUsedHelpers(model, configured, users), path];
   const mayHaveMoved = configured.some(({ references }) => !references)
     ? [...new Set(helpers)].flatMap((file) => results.resultOf(file).findings)

@@ -21,7 +21,7 @@ const VERSION = 2;
 const REVISION = 1;
 
 /** Absent in entries of earlier releases. */
-export interface LockName {
+interface LockName {
   /** The key's pattern; null if it has none. */
   readonly key?: string | null;
   /** The function around the finding. */
@@ -41,6 +41,8 @@ export interface Entry extends LockName {
   readonly references?: readonly Caller[];
   /** Absent in entries of 0.7.0 and earlier, which lack the followed uses of a finding beside the commands, and know fewer keys. */
   readonly revision?: number;
+  /** The stored entry, if this one has followed renamed files. */
+  readonly origin?: Entry;
   count: number;
 }
 
@@ -195,20 +197,39 @@ export function formatBaseline(file: string, result: Findings): string {
 }
 
 /**
- * The text of a baseline without its unused records; null if it has none. All else stays as it is written, its version too.
+ * The text of a baseline without its unused records; null if nothing changes. All else stays as it is written, its version too.
  * @param unused of the entries that `readBaseline` has returned
+ * @param renames the new paths of files, by their old ones
  */
-export function pruneBaseline(file: string, unused: Unused): string | null {
+export function pruneBaseline(
+  file: string,
+  unused: Unused,
+  renames: ReadonlyMap<string, string> = new Map(),
+): string | null {
   const entries = readBaseline(file);
   const text = parsed.get(resolve(file))?.text;
   if (!entries || !text) return null;
   const stored = JSON.parse(text) as { findings: Entry[] };
   const countUnused = (record: Caller | Entry | undefined): number => (record && unused.get(record)) ?? 0;
+  // The paths of version 1 start elsewhere, so the new name is found from the written one.
+  const rename = <Item extends { file: string }>(written: Item, { file: old } = { file: '' }): Item => {
+    const path = renames.get(old);
+    if (path === undefined) return written;
+    return {
+      ...written,
+      file: join(dirname(written.file), relative(dirname(old), path)).replaceAll(sep, '/'),
+    };
+  };
   const findings = stored.findings.flatMap((written, index) => {
+    const entry = entries[index];
     const keep = (list: 'callers' | 'references'): Caller[] | undefined =>
-      written[list]?.filter((_, at) => countUnused(entries[index]?.[list]?.[at]) === 0);
-    const count = written.count - countUnused(entries[index]);
-    return count > 0 ? { ...written, callers: keep('callers'), references: keep('references'), count } : [];
+      written[list]?.flatMap((caller, at) =>
+        countUnused(entry?.[list]?.[at]) === 0 ? rename(caller, entry?.[list]?.[at]) : [],
+      );
+    const count = written.count - countUnused(entry);
+    return count > 0
+      ? { ...rename(written, entry), callers: keep('callers'), references: keep('references'), count }
+      : [];
   });
   if (JSON.stringify(findings) === JSON.stringify(stored.findings)) return null;
   const pruned = `${JSON.stringify({ ...stored, findings }, null, /^[\t ]+/m.exec(text)?.[0] ?? 2)}\n`;

@@ -9,11 +9,20 @@ import {
   type Findings,
   type QuotedFinding,
 } from './candidates.js';
-import type { Entry, LockName } from './format.js';
+import { isRenamed } from './callers.js';
+import type { Entry } from './format.js';
 import { exactKeysFirst, isRereadKey } from './keys.js';
 
 /** The key survives renamed functions, so the function counts only where a key is partly unknown, or is that of one of a helper's callers. */
-function isSameLock({ key, within }: LockName, { finding, calls }: Candidate): boolean {
+function isSameLock(entry: Entry, { finding, calls, expression }: Candidate): boolean {
+  const { key, within } = entry;
+  // Without a key, a helper is told by its callers, and any other lock only by its unchanged code.
+  if (isRenamed(entry) && !(key && key === finding.keyPattern))
+    return (
+      within === finding.within &&
+      entry.expression === expression &&
+      (key === finding.keyPattern || calls.length > 0)
+    );
   if (key && finding.keyPattern)
     return (
       key === finding.keyPattern ||

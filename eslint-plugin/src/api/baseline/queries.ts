@@ -5,6 +5,7 @@ import type { HelperCall, Use } from '../../project/records/index.js';
 import { RULE_PREFIX } from '../../rules/prefix.js';
 import { RULE_DEFINITIONS } from '../../rules/index.js';
 import { resolveRule } from '../../rules/levels.js';
+import { getOrInsert } from '../../support/groups.js';
 import type { Session } from '../session.js';
 import { summarizeFile } from '../summarize.js';
 import type { BareFinding } from './candidates.js';
@@ -12,14 +13,26 @@ import { listFormerPlaces, listUsedHelpers } from './configured.js';
 import { findDoubt, type Analysis, type Doubt } from './doubts.js';
 import type { Entry } from './format.js';
 import { listFormerReports, type FormerReport } from './former-reports.js';
+import { followRenames } from './renames.js';
 import { mayHaveBeenUnseen } from './unseen-calls.js';
 import type { Caller } from './callers.js';
 
 export class BaselineQueries {
   private readonly session: Session;
+  private readonly followed = new WeakMap<readonly Entry[], readonly Entry[]>();
 
   constructor(session: Session) {
     this.session = session;
+  }
+
+  /**
+   * The entries of a baseline, with the present names of their files. The first answer stays, so that a fix does not undo a rename.
+   * @param from a file of the repository
+   */
+  followRenames(entries: readonly Entry[], from: string): readonly Entry[] {
+    return getOrInsert(this.followed, entries, () =>
+      this.session.runNow(undefined, {}, () => followRenames(this.session.model, entries, from)),
+    );
   }
 
   listReferences(

@@ -1,7 +1,14 @@
 /** Analyses one file at a time. The main thread and each worker have their own instance. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { FileSummary, Finding, HostConfig, Project, Rewrite } from 'eslint-plugin-lockproof/project';
+import type {
+  CommentFault,
+  FileSummary,
+  Finding,
+  HostConfig,
+  Project,
+  Rewrite,
+} from 'eslint-plugin-lockproof/project';
 import type { Text } from 'eslint-plugin-lockproof/text';
 import { findRuntimeSpec, manifestFor } from '../manifest.js';
 import { ancestorsOf } from '../paths.js';
@@ -26,6 +33,7 @@ export interface AnalyzerSetup extends Pick<CheckOptions, 'preset' | 'rules'> {
 
 export interface FileReport extends FileSummary {
   readonly findings: readonly ReportedFinding[];
+  readonly commentFaults: readonly CommentFault[];
 }
 
 export class Analyzer {
@@ -57,7 +65,15 @@ export class Analyzer {
       const quoted = this.#quote(finding);
       findings.push(shown.has(finding) ? { ...quoted, fix: await this.previewFix(quoted) } : quoted);
     }
-    return { ...summary, findings };
+    return { ...summary, findings, commentFaults: await this.#listCommentFaults(summary) };
+  }
+
+  async #listCommentFaults({ path, outcome: { status } }: FileSummary): Promise<CommentFault[]> {
+    if (status !== 'analysed' && status !== 'partial') return [];
+    const faults = await this.project.listCommentFaults(path, this.#progress?.request);
+    // A comment may be needed for a rule that has not run, or for a lock that was not reached.
+    const isWhole = status === 'analysed' && !this.setup.rules;
+    return faults.filter(({ kind }) => isWhole || kind !== 'unused');
   }
 
   async previewFix(finding: ReportedFinding): Promise<ReportedFinding['fix']> {

@@ -23,24 +23,37 @@ function findConfiguredBaseline(
   paths: readonly string[],
   { model, analyzer: { project } }: RunContext,
 ): Baseline | null {
-  const named = paths.flatMap((path) => project.baselineOf(path) ?? []);
-  const baselines = [...groupBy(named, ({ file }) => file).values()].map(([first]) => first);
+  const named = paths.flatMap((path) => {
+    const baseline = project.baselineOf(path);
+    return baseline ? { baseline, path } : [];
+  });
+  const baselines = [...groupBy(named, ({ baseline }) => baseline.file).values()].map(([first]) => first);
   if (baselines.length === 0) return null;
   return {
-    files: baselines.map(({ file }) => relativePath(file)),
-    entries: baselines.flatMap((baseline) =>
-      model
-        .readConfiguredBaseline({ baseline })
+    files: baselines.map(({ baseline }) => relativePath(baseline.file)),
+    entries: baselines.flatMap(({ baseline, path }) =>
+      project.baselines
+        .followRenames(model.readConfiguredBaseline({ baseline }), path)
         .filter((entry) => project.baselineOf(entry.file)?.file === baseline.file),
     ),
   };
+}
+
+/** The entries of a baseline, with the present names of their files. Null if it does not exist. */
+export function readFollowed(
+  file: string,
+  [from]: readonly string[],
+  { model, analyzer }: RunContext,
+): readonly BaselineEntry[] | null {
+  const entries = model.readBaseline(file);
+  return entries && from !== undefined ? analyzer.project.baselines.followRenames(entries, from) : entries;
 }
 
 /** The baseline of the flag, or else the configured one of these files. */
 export function findBaseline(paths: readonly string[], context: RunContext): Baseline | null {
   const { baseline, usesConfiguredBaseline } = context.options;
   if (usesConfiguredBaseline) return findConfiguredBaseline(paths, context);
-  const entries = baseline && context.model.readBaseline(baseline);
+  const entries = baseline && readFollowed(baseline, paths, context);
   return entries ? { files: [baseline], entries } : null;
 }
 

@@ -16,12 +16,30 @@ export async function planPruning(
   const { removed, kept } = await sortUnused(compared, before, context);
   const summary = { ...compared.result.baseline, ...(kept.length > 0 && { kept }) };
   if (!before) summary.repaired = compared.entries.reduce((sum, entry) => sum + (removed.get(entry) ?? 0), 0);
+  const stored = new Map([...removed].map(([record, count]) => [record.origin ?? record, count]));
+  const renames = listConfirmedRenames(before ?? compared, context);
   const writes: FileWrite[] = [];
   for (const file of compared.files) {
-    const text = context.model.pruneBaseline(file, removed);
+    const text = context.model.pruneBaseline(file, stored, renames);
     if (text !== null) writes.push(await planFormatted(file, text, context));
   }
-  return { summary: writes.length > 0 ? { ...summary, pruned: true } : summary, writes };
+  if (writes.length > 0 && removed.size > 0) summary.pruned = true;
+  if (renames.size > 0) summary.renamed = renames.size;
+  return { summary, writes };
+}
+
+/** The new paths of files by their old ones. A file is only likely to be the renamed one until a finding there has claimed a record. */
+function listConfirmedRenames(
+  { entries, scope, unused }: Comparison,
+  { model }: RunContext,
+): Map<string, string> {
+  const claimed = entries
+    .flatMap(listRecords)
+    .filter(
+      (record) =>
+        scope.has(record.file) && (unused.get(record) ?? 0) < ('count' in record ? record.count : 1),
+    );
+  return new Map(claimed.filter(model.isRenamed).map(({ file, origin }) => [origin?.file ?? file, file]));
 }
 
 async function sortUnused(

@@ -1,5 +1,6 @@
 /** What a run of `check` produces, and the exit code that follows from it. */
 import type {
+  CommentFault,
   Finding,
   Gap,
   HelperReference,
@@ -66,6 +67,8 @@ export interface BaselineSummary {
   readonly repaired: number;
   /** Present if this run has removed records from the file. */
   readonly pruned?: true;
+  /** Present if this run has written the new names of this many files into it. */
+  readonly renamed?: number;
   /** Why a prune has kept records that this run did not need. */
   readonly kept?: readonly string[];
 }
@@ -84,6 +87,8 @@ export interface CheckResult {
   ) => readonly HelperReference[];
   /** The gaps that belong to no lock. */
   readonly gaps: readonly Gap[];
+  /** The disable comments that do nothing. They do not change the exit code. */
+  readonly commentFaults: readonly CommentFault[];
   readonly analysed: readonly string[];
   readonly outcomes: readonly FileOutcome[];
   /** The arguments that matched no file. */

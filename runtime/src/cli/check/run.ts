@@ -203,6 +203,7 @@ async function analyzeSelection(
     findings: assignLocks([...own, ...outside], locks).sort(byPath),
     hidden: found.filter(isHidden),
     gaps: reports.flatMap(({ gaps }) => gaps),
+    commentFaults: reports.flatMap(({ commentFaults }) => commentFaults),
     analysed: reports.filter(({ outcome }) => outcome.status === 'analysed').map(({ path }) => path),
     outcomes: [
       ...selection.outcomes,

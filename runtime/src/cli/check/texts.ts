@@ -172,6 +172,21 @@ export const catalog = {
     unrenewedLease: { en: 'may write after the TTL', zh: '可能在 TTL 到期后写入' },
   },
 
+  commentFaults: {
+    unknownRule: message({
+      en: (rule: string, command: string) =>
+        `the disable comment names ${rule}, which is no rule; ${command} lists them`,
+      zh: (rule, command) => `禁用注释中的 ${rule} 不是规则名；用 ${command} 查看全部规则`,
+    }),
+    unused: message({
+      en: (rule: string | null) =>
+        rule
+          ? `the disable comment is unused: ${rule} reports nothing there`
+          : 'the disable comment is unused: no rule reports anything there',
+      zh: (rule) => `禁用注释没有起作用：${rule ? `${rule} 在那里没有报告问题` : '没有规则在那里报告问题'}`,
+    }),
+  },
+
   statuses: {
     partial: { en: 'partly analysed', zh: '仅部分分析' },
     skipped: { en: 'skipped', zh: '已跳过' },
@@ -219,6 +234,10 @@ export const catalog = {
   baselinePruned: message({
     en: (file: string) => `Removed from ${file} what no longer occurs. Commit the file.`,
     zh: (file) => `已从 ${file} 中删除不再出现的记录，请提交该文件。`,
+  }),
+  baselineRenamed: message({
+    en: (file: string, count: number) => `${file} now has the new name of ${plural(count, 'renamed file')}.`,
+    zh: (file, count) => `已在 ${file} 中更新 ${count} 个改名文件的名称。`,
   }),
   baselineKept: message({
     en: (reason: string) => `Kept baseline entries that may still be needed, because ${reason}.`,

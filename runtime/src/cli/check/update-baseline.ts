@@ -5,7 +5,7 @@ import { Problem } from '../command.js';
 import { formatCommand } from '../invocation.js';
 import { relativePath } from '../paths.js';
 import { listRecords } from './baseline-scope.js';
-import { planRecording, type BaselineUpdate } from './baseline.js';
+import { planRecording, readFollowed, type BaselineUpdate } from './baseline.js';
 import type { CheckResult, ReportedFinding } from './result.js';
 import type { RunContext } from './run.js';
 import type { Selection } from './select.js';
@@ -42,7 +42,7 @@ export async function planUpdate(
   const writes = [];
   for (const file of files) {
     // A helper outside the checked paths is recorded through its callers.
-    const missed = (model.readBaseline(file) ?? [])
+    const missed = (readFollowed(file, result.analysed, context) ?? [])
       .flatMap((entry) => listRecords(entry).slice(withFindings.has(entry.file) ? 1 : 0))
       .find((record) => !covered.has(record.file) && existsSync(record.file));
     if (missed) throw new Problem(texts.check.updateMisses(relativePath(file), relativePath(missed.file)));

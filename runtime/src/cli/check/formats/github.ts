@@ -6,7 +6,14 @@ import { listIncomplete, listUndecided } from '../result.js';
 import type { Run } from '../run.js';
 import { summarizeRepair } from './repair.js';
 import { printSummary } from './summary.js';
-import { describeDoubt, describeNextStep, describeSettling, locateLock, type Position } from './wording.js';
+import {
+  describeCommentFault,
+  describeDoubt,
+  describeNextStep,
+  describeSettling,
+  locateLock,
+  type Position,
+} from './wording.js';
 
 type Span = Position & Partial<Pick<Location, 'endLine' | 'endColumn'>>;
 
@@ -51,5 +58,7 @@ export function printForGithub(run: Run): void {
     const level = outcome.status === 'failed' ? 'error' : undecidedLevel;
     annotate(level, outcome, check.statuses[outcome.status], outcome.message);
   }
+  for (const fault of result.commentFaults)
+    annotate('notice', fault, 'lockproof', describeCommentFault(fault, run));
   printSummary(run);
 }

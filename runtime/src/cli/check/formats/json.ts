@@ -6,7 +6,7 @@ import { countFiles, countLocks, findingId, ruleName, verdictOf, type ReportedFi
 import type { Run } from '../run.js';
 import { installCommandOf, listDiffs } from './fixes.js';
 import { summarizeRepair } from './repair.js';
-import { describeSettling } from './wording.js';
+import { describeCommentFault, describeSettling } from './wording.js';
 
 const withFile = <Item extends { path: string }>({ path, ...rest }: Item) => ({
   file: relativePath(path),
@@ -36,6 +36,12 @@ export function toJson(run: Run) {
     summary: { locks: result.locks.length, ...countLocks(result, options) },
     locks: result.locks.map((lock) => toLock(lock, indexes, run)),
     gaps: result.gaps.map(toGap),
+    comments: result.commentFaults.map((fault) => ({
+      ...toLocation(fault),
+      kind: fault.kind,
+      rule: fault.rule,
+      message: describeCommentFault(fault, run),
+    })),
     unread: outcomes
       .filter(({ status, reason }) => status !== 'skipped' || reason === 'language')
       .map(({ path, status, line, message }) =>

@@ -5,13 +5,15 @@ import { countChecked, countLocks, exitCodeOf, findSearchLimit, listIncomplete }
 import type { Run } from '../run.js';
 import { printFixes } from './fixes.js';
 import { formatRerun } from './hints.js';
-import { formatPosition } from './wording.js';
+import { describeCommentFault, formatPosition } from './wording.js';
 
 /** @param entries the number of entries above, each of which may also show related findings */
 export function printSummary(run: Run, entries = run.result.findings.length): void {
   const { result, options, terminal } = run;
   printSkipped(run);
   printIncomplete(run);
+  for (const fault of result.commentFaults)
+    terminal.warn(`${formatPosition(fault)}: ${describeCommentFault(fault, run)}`);
   printBaseline(run);
   if (result.plan) printFixes(result.plan, run);
   printNextFix(run);
@@ -82,10 +84,11 @@ function printIncomplete({ model, result, terminal, texts: { check } }: Run): vo
 
 function printBaseline({ result: { baseline }, options, terminal, texts: { check } }: Run): void {
   if (!baseline) return;
-  const { file, written, old, repaired, pruned, kept = [] } = baseline;
+  const { file, written, old, repaired, pruned, renamed, kept = [] } = baseline;
   if (written !== null)
     terminal.say((options.updatesBaseline ? check.baselineUpdated : check.baselineWritten)(file, written));
   else if (old > 0) terminal.say(check.baselineKnows(file, old));
+  if (renamed) terminal.say(check.baselineRenamed(file, renamed));
   if (pruned) terminal.say(check.baselinePruned(file));
   else if (repaired > 0) terminal.say(check.baselineFixed(file, repaired));
   for (const reason of kept) terminal.say(reason);

@@ -1,5 +1,5 @@
 /** Phrases that several output formats share. */
-import type { Location, Lock } from 'eslint-plugin-lockproof/project';
+import type { CommentFault, Location, Lock } from 'eslint-plugin-lockproof/project';
 import { groupBy } from '../../groups.js';
 import { formatCommand } from '../../invocation.js';
 import { relativePath } from '../../paths.js';
@@ -62,3 +62,8 @@ export function explainDoubt(lock: Lock, { model, analyzer, texts: { check } }: 
   const isElsewhere = place && (!own || formatPosition(place) !== formatPosition(own));
   return check.sentence(isElsewhere ? check.withNote(reason, formatPosition(place)) : reason);
 }
+
+export const describeCommentFault = ({ kind, rule }: CommentFault, { texts: { check } }: Run): string =>
+  kind === 'unused'
+    ? check.commentFaults.unused(rule)
+    : check.commentFaults.unknownRule(singleLine(rule ?? ''), formatCommand('explain'));

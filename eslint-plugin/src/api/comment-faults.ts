@@ -1,0 +1,125 @@
+/** Finds the disable comments that do nothing: they name no rule, or hide no finding. */
+import { luaLanguage } from '../frontends/lua/language.js';
+import { directivesIn } from '../frontends/parse/observed.js';
+import { LineMap } from '../frontends/parse/lines.js';
+import { listLockImporters } from '../project/helpers/lock-importers.js';
+import type { Location } from '../project/records/index.js';
+import { describeLock } from '../project/verdict/fragments.js';
+import { listUnfilteredReports, locateCause, type RuleDefinition } from '../rules/define-rule.js';
+import { readDirectives, type Disable, type Directives } from '../rules/directives.js';
+import { formerRulesOf } from '../rules/former-rules.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import { resolveRule } from '../rules/levels.js';
+import { RULE_PREFIX } from '../rules/prefix.js';
+import { lazy } from '../support/once.js';
+import type { Span } from '../support/types.js';
+import { attemptOr } from '../workspace/errors.js';
+import { defineFact } from '../workspace/text-facts.js';
+import { listFormerReports } from './baseline/former-reports.js';
+import type { Session } from './session.js';
+import { listLocks } from './summarize.js';
+
+export interface CommentFault extends Location {
+  readonly kind: 'unknownRule' | 'unused';
+  /** Without its prefix. Null for a comment that names no rule. */
+  readonly rule: string | null;
+}
+
+/** A place where a comment that names one of the rules has an effect. */
+interface Place extends Span {
+  readonly rules: readonly string[];
+}
+
+const MAY_DISABLE = defineFact(
+  'may disable',
+  (text: string) =>
+    text.includes('lockproof-disable') || (text.includes(RULE_PREFIX) && text.includes('eslint-disable')),
+);
+
+/** A failure is reported where the file itself is analysed. */
+export function listCommentFaults(session: Session, path: string): CommentFault[] {
+  const { model } = session;
+  if (!model.workspace.index.read(path, MAY_DISABLE)) return [];
+  return attemptOr([], () => model.derive('comment faults', path, () => findFaults(session, path)));
+}
+
+function findFaults(session: Session, path: string): CommentFault[] {
+  const lines = new LineMap(session.model.readCode(path));
+  const own = lazy(() => listPlaces(session, path).filter((place) => place.path === path));
+  const fromOthers = lazy(() =>
+    listRelatedFiles(session, path)
+      .flatMap((other) => listPlaces(session, other))
+      .filter((place) => place.path === path),
+  );
+  const isUnused = ({ isOwn, hides }: Disable, name: string | null): boolean => {
+    // ESLint judges its own comments. The findings of a script may be at its callers, which no import leads to.
+    if (!isOwn || path.endsWith('.lua')) return false;
+    // A rule that is off here may be on in another run.
+    const rule = RULE_DEFINITIONS.find((each) => each.name === name);
+    if (rule && (resolveRule(rule, session.requestFor(path).rules()).severity ?? 'off') === 'off')
+      return false;
+    const isHidden = ({ rules, range }: Place): boolean =>
+      rules.some((each) => each === (name ?? each) && hides(each, range));
+    return !own().some(isHidden) && !fromOthers().some(isHidden);
+  };
+  return (readDirectivesOf(session, path)?.disables ?? []).flatMap((disable) => {
+    const names = disable.names
+      .filter((name) => name.startsWith(RULE_PREFIX))
+      .map((name) => name.slice(RULE_PREFIX.length));
+    return (disable.names.length === 0 ? [null] : names).flatMap((rule): CommentFault[] => {
+      const place = { ...lines.locate(path, disable.range), rule };
+      if (rule !== null && !RULE_DEFINITIONS.some(({ name }) => name === rule))
+        return [{ ...place, kind: 'unknownRule' }];
+      return isUnused(disable, rule) ? [{ ...place, kind: 'unused' }] : [];
+    });
+  });
+}
+
+/** Null if the file does not parse. */
+function readDirectivesOf({ model }: Session, path: string): Directives | null {
+  if (path.endsWith('.lua')) {
+    const body = model.readCode(path);
+    const parsed = luaLanguage.parse({ body });
+    return parsed.ok ? readDirectives(body, parsed.ast.comments) : null;
+  }
+  const parsed = model.parse(path);
+  if (parsed instanceof Error) return null;
+  const { text, comments } = directivesIn(parsed.sourceCode);
+  return readDirectives(text, comments);
+}
+
+/** A comment at a helper also hides its callers' findings, and one at a caller hides a finding that has moved to the helper. */
+function listRelatedFiles({ model }: Session, path: string): string[] {
+  const file = model.files.mayContainLock(path) ? model.open(path) : null;
+  const uses = file ? listLocks(file).flatMap((lock) => describeLock(file, lock).uses) : [];
+  const helpers = uses.flatMap(({ callStack }) => callStack).map((call) => call.path);
+  return [...new Set([...helpers, ...listLockImporters(model, path)])].filter((other) => other !== path);
+}
+
+/** Where the analysis of a file looks for comments, in that file or in others. */
+function listPlaces(session: Session, path: string): Place[] {
+  const { model } = session;
+  return model.derive('commented places', path, () => {
+    const file = !path.endsWith('.lua') && model.files.mayContainLock(path) ? model.open(path) : null;
+    if (!file) return [];
+    const layers = [...session.requestFor(path).rules(), readDirectivesOf(session, path)?.rules ?? {}];
+    const placesOf = (rule: RuleDefinition): Place[] => {
+      const { options } = resolveRule(rule, [...layers, model.workspace.configOf(path).rules]);
+      const reported = listUnfilteredReports(rule, file, options).flatMap((report) =>
+        [{ path, range: report.range }, locateCause(report) ?? [], report.callers ?? []]
+          .flat()
+          .map((span) => ({ ...span, messageId: report.messageId })),
+      );
+      // Here a comment decides whether an old baseline needs an entry.
+      const former = listFormerReports(model, path, RULE_PREFIX + rule.name).filter(({ messageId }) =>
+        Object.hasOwn(rule.messages, messageId),
+      );
+      return [...reported, ...former].map((each) => ({
+        path: each.path,
+        range: each.range,
+        rules: [rule.name, ...formerRulesOf(each.messageId)],
+      }));
+    };
+    return RULE_DEFINITIONS.flatMap(placesOf);
+  });
+}
