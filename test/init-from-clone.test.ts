@@ -191,6 +191,12 @@ test.each([
   expect(planRoot(manifest)).toHaveProperty([section, 'lockproof']);
 });
 
+test('the `main` that `npm init` writes marks a published package only if that file exists', () => {
+  const manifest = { main: 'index.js' };
+  expect(planRoot(manifest)).toHaveProperty('dependencies.lockproof');
+  expect(planRoot(manifest, { 'index.js': '' })).toHaveProperty('devDependencies.lockproof');
+});
+
 test.each([
   [{ devDependencies: { '@biomejs/biome': '2' } }, {}],
   [{ scripts: { lint: 'npx oxlint' } }, {}],

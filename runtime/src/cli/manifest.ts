@@ -12,6 +12,7 @@ type Packages = Readonly<Record<string, string>>;
 type Tool = Readonly<Partial<Record<'name' | 'version', string>>>;
 export type Manifest = Partial<Record<(typeof SECTIONS)[number] | 'scripts', Packages>> & {
   type?: string;
+  main?: string;
   private?: boolean;
   workspaces?: unknown[] | { packages?: unknown };
   packageManager?: string;
@@ -83,9 +84,13 @@ export function isPublished(path: string): boolean {
     PUBLISHING_FIELDS.some((field) => Object.hasOwn(manifest, field)) ||
     PUBLISHING_SCRIPTS.some((name) => manifest.scripts?.[name]) ||
     existsSync(join(path, '../.npmignore')) ||
-    (Object.hasOwn(manifest, 'main') && !manifest.scripts?.start)
+    (hasEntryPoint(manifest, path) && !manifest.scripts?.start)
   );
 }
+
+/** `npm init` writes `"main": "index.js"` whether or not there is such a file. */
+const hasEntryPoint = ({ main }: Manifest, path: string): boolean =>
+  main === 'index.js' ? existsSync(join(path, '..', main)) : main !== undefined;
 
 /** Empty if the file is missing or invalid. */
 export const readManifest = (path: string): Manifest =>

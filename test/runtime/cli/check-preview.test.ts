@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller } from '../../extension/support/samples.js';
 import { recordWork, sumWork } from '../../support/work.js';
 import { check } from './lockproof.js';
-import { project } from './project.js';
+import { project, WRONG } from './project.js';
 
 const listAdded = (output: string): string[] =>
   Array.from(output.matchAll(/^ +\+ \| (.*?)…?$/gm), ([, line = '']) => line.trim());
@@ -54,4 +54,21 @@ test.each([
   const { stdout } = await check(cwd);
   expect(stdout).toContain('Fix with --fix');
   expect(listAdded(stdout)).toEqual([]);
+});
+
+test('a fix that sends Lua although the runtime is there says why', async () => {
+  const byCallback = `import { Redis } from 'ioredis';
+const redis = new Redis();
+export function run(key, work) {
+  redis.set(key, 'locked', 'PX', 8000, 'NX', (error, ok) => {
+    if (ok) work().finally(() => redis.del(key, (failure) => console.log(failure)));
+  });
+}
+`;
+  const cwd = project(['lockproof'], { 'plain.js': WRONG, 'callback.js': byCallback });
+  const read = async (file: string) => (await check(cwd, file)).stdout.replace(/\s+/g, ' ');
+  expect(await read('callback.js')).toContain(
+    '! The fix sends Lua instead of calling lockproof, because the command answers a callback',
+  );
+  expect(await read('plain.js')).not.toContain('Lua');
 });

@@ -119,11 +119,10 @@ function formatRepair({ findings, repair }: Entry, run: Run): string[] {
 function formatFix({ fix }: ReportedFinding, run: Run): string[] {
   const { next } = run.texts.check;
   if (!fix || fix.kind === 'declined') return [];
-  const lines =
-    fix.kind === 'unsafe'
-      ? [next.offerUnsafe(fix.title), ...fix.changes.map((change) => `! ${change}`)]
-      : [run.options.fix === 'write' ? `→ ${next.notApplied}` : next.offer(fix.title)];
-  return lines.map((line) => paragraph(line, run));
+  if (fix.kind === 'safe' && run.options.fix === 'write') return [paragraph(`→ ${next.notApplied}`, run)];
+  const offer = fix.kind === 'safe' ? next.offer(fix.title) : next.offerUnsafe(fix.title);
+  const remarks = [...fix.changes, ...fix.notes].map((remark) => `! ${remark}`);
+  return [offer, ...remarks].map((line) => paragraph(line, run));
 }
 
 async function formatPreview({ findings }: Entry, run: Run): Promise<string[]> {
