@@ -67,6 +67,25 @@ describe('a handle that code uses is not meant to expire', () => {
   });
 });
 
+describe('a lease that is left to expire is kept on purpose', () => {
+  const head = `${START}import { releaseLease, tryAcquireLease } from 'lockproof';\n`;
+  const take = "const lease = await tryAcquireLease(redis, 'dock:lock:1', { ttlMs: 8000 });";
+  const free = 'export const free = (key, token) => releaseLease(redis, key, token);';
+  judgeEach({
+    'on one path': [
+      ship(
+        `${take} if (!lease) return; if (await isBusy(id)) { lease.letExpire(); return; } ${guarded('await lease.release();')}`,
+        head,
+      ),
+      /^pass/,
+    ],
+    'beside the release of other keys': [
+      { 'ship.js': `${head}${take} lease?.letExpire(); ${free}` },
+      /^pass/,
+    ],
+  });
+});
+
 describe.each([
   ['returns the handle', 'return held;'],
   ['gives key and token to unread code', "await schedule('dock:lock:' + id, held.value);"],

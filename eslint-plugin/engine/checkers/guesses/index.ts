@@ -14,7 +14,7 @@ import { findCut, type Absence } from './cut-runs.js';
 import { findIdleCommands } from './handed-functions.js';
 import { findUnseenCourse } from './lifetime.js';
 import { findOpaqueHandling } from './opaque-tests.js';
-import { findTimerRecipient, findUnreadReleaser, findUnreadScheduler } from './release.js';
+import { findLetExpire, findTimerRecipient, findUnreadReleaser, findUnreadScheduler } from './release.js';
 import { findUnreadGuard, findUnreadOwnerCheck } from './reply.js';
 import { completeWitness, type Runs } from './runs.js';
 import { findRelayedValue, findUnreadOperand, findUnreadOptions } from './values.js';
@@ -52,6 +52,7 @@ const CHECKS: Readonly<Record<Fact, FactCheck>> = {
   neverReleased: {
     find: orIdleCommands(findUnreadReleaser),
     caveat: 'handoverNotFollowed',
+    assumed: { find: findLetExpire, caveat: 'keptOnPurpose' },
     absence: 'event',
   },
   timerRuns: { find: findTimerRecipient, caveat: 'handoverNotFollowed', absence: 'event' },

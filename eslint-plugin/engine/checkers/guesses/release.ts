@@ -6,6 +6,7 @@ import type { Branch } from '../../interpreter/run.js';
 import { hasFresh, isCallResult, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
 import { runContended } from '../../lock/contended-run.js';
 import { promiseUseOf } from '../../lock/promise-use.js';
+import { calledName } from '../../syntax.js';
 import { carriesLock } from '../exits/handover.js';
 import { findReleaseInStep } from '../section/section.js';
 import { findUnreadCaller, isKnownWrapper, listReachable } from './handed-functions.js';
@@ -15,6 +16,12 @@ import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.j
 /** Unread code may release a lock that it is given. It may also be what has made the run take the holder for a refused request. */
 export const findUnreadReleaser = (runs: Runs): Located | undefined =>
   findRecipient(runs) ?? findMisreadReply(runs);
+
+/** `letExpire()` on a lease of the runtime says that the key is meant to stay. */
+export function findLetExpire(runs: Runs): Located | undefined {
+  const recipient = runs.lock.keyState.acquire.library === 'lockproof' ? findRecipient(runs) : undefined;
+  return recipient && calledName(recipient.site) === 'letExpire' ? recipient : undefined;
+}
 
 /** Work that gets the token on the releasing path too does not release it. */
 function findRecipient({ usual, faulted, lock: { keyState } }: Runs): Guess | undefined {
