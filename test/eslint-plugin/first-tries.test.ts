@@ -1,21 +1,12 @@
-/** The snippets with which people first try the rules. Their labels are model-labelled. */
-import { readFileSync } from 'node:fs';
+/** What ESLint reports on the snippets with which people first try the rules. */
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
+import { SNIPPETS } from './first-tries.js';
 import { plugin } from './plugin.js';
 import { inProject } from './rules/projects.js';
-
-const SNIPPETS = readFileSync(new URL('fixtures/first-tries.txt', import.meta.url), 'utf8')
-  .split(/^-- /m)
-  .slice(1)
-  .map((text) => {
-    const [, rule = '', extension = '', title = '', code = ''] =
-      /^(\S+) (\w+): (.*?) --\r?\n([^]*)$/.exec(text) ?? [];
-    return { rule, extension, title, code };
-  });
 
 /** No fix rewrites a GET that answers a callback, or a promisified method of an unknown client. */
 const REPAIRED_BY_HAND = ['a callback unlock in two steps', 'a release through promisified commands'];
