@@ -2,13 +2,13 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Linter, type ESLint } from 'eslint';
+import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
 import { newConfig } from '../runtime/src/cli/init/flat.js';
-import { sidesOf } from './eslint-plugin/pages/diff.js';
-import { plugin } from './eslint-plugin/plugin.js';
-import { lockproof } from './runtime/cli/lockproof.js';
+import { wrapped } from '../runtime/src/cli/terminal.js';
+import { applyDiff } from './eslint-plugin/pages/diff.js';
 import { LINTER, project } from './runtime/cli/project.js';
+import { readMarkdown } from './support/markdown.js';
 
 const root = join(import.meta.dirname, '..');
 const READMES = ['README.md', 'README.zh-CN.md'];
@@ -30,12 +30,17 @@ export async function run(redis: Redis, work: () => Promise<void>): Promise<void
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-get-then-del'];
 
 /** Runs `eslint .` in a process of its own, which loads no parser but the configuration's. */
-function lintProject(cwd: string, ...flags: string[]): Record<string, string[]> {
+function runEslint(cwd: string, ...flags: string[]): ESLint.LintResult[] {
   const args = [join(root, 'node_modules/eslint/bin/eslint.js'), '--format', 'json', '.', ...flags];
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
   expect(stderr).toBe('');
+  return JSON.parse(stdout) as ESLint.LintResult[];
+}
+
+/** Returns the rules that report each file with an error. */
+function lintProject(cwd: string, ...flags: string[]): Record<string, string[]> {
   return Object.fromEntries(
-    (JSON.parse(stdout) as ESLint.LintResult[])
+    runEslint(cwd, ...flags)
       .filter(({ errorCount }) => errorCount > 0)
       .map(({ filePath, messages }) => [
         filePath.slice(cwd.length + 1),
@@ -92,15 +97,6 @@ export default [own('before'), ...shown, own('after')];`,
   });
 });
 
-/** Returns what `check` prints for a file, in the language of the page. */
-async function check(page: string, source: string): Promise<string> {
-  const cwd = project([...LINTER, 'lockproof'], { 'src/order.js': source });
-  const args = ['check', 'src/order.js', '--lang', page.includes('.zh-CN') ? 'zh-CN' : 'en'];
-  const { stdout } = await lockproof(args, { cwd });
-  // The hints name the command as it was started, which for a reader is through npx.
-  return stdout.replaceAll(/node \S+lockproof\.js/g, 'npx --no lockproof').replaceAll(/ --lang \S+/g, '');
-}
-
 /** Compares the page's first `text` block with the output. `vitest -u` writes the output into the page. */
 async function expectOnPage(page: string, output: string): Promise<void> {
   const block = /^```text\n[^]*?^```$/m;
@@ -110,23 +106,34 @@ async function expectOnPage(page: string, output: string): Promise<void> {
 }
 
 describe.each(READMES)('%s', (readme) => {
-  const [before, after] = sidesOf(/```diff\n([^]*?)```/.exec(read(readme))?.[1] ?? '');
-  const source = `import { Redis } from 'ioredis';\nconst redis = new Redis();\nexport async function order(key) {\n${before}}\n`;
+  const fenced = (info: string): string =>
+    readMarkdown(readme, read(readme)).fences.find((fence) => fence.info === info)?.code ?? '';
+  const bugs = fenced('js wrong');
+  const newProject = (language: string): string =>
+    project([...LINTER, 'lockproof'], {
+      'eslint.config.mjs': configIn(readme),
+      'lockproof.config.json': JSON.stringify({ language }),
+      'locks.js': bugs,
+    });
 
-  test('opens with what check prints for the code of the diff, up to the preview of the fix', async () => {
-    const [finding = ''] = (await check(readme, source)).split(/^ +[+-] \|/m);
-    expect(finding).toContain('--fix');
-    await expectOnPage(readme, finding);
+  test('opens with three bugs, and with what ESLint prints for them', async () => {
+    const results = runEslint(newProject(readme.includes('.zh-CN') ? 'zh-CN' : 'en'));
+    const messages = results.flatMap((result) => result.messages);
+    expect(messages.map(({ ruleId, severity }) => [ruleId, severity])).toEqual(
+      [...FOUND, 'lockproof/no-unchecked-release'].map((rule) => [rule, 2]),
+    );
+    // ESLint prints each on one line, which is too wide for the page.
+    const entries = messages.map(
+      ({ line, column, ruleId, message }) =>
+        `${String(line)}:${String(column)}  error  ${ruleId ?? ''}\n${wrapped(message, '  ', 100)}\n`,
+    );
+    await expectOnPage(readme, entries.join(''));
   });
 
   test('the diff is what --fix writes', () => {
-    const { output, fixed, messages } = new Linter({ cwd: root }).verifyAndFix(
-      source,
-      [plugin.configs.recommended],
-      { filename: join(root, 'order.js') },
-    );
-    expect({ fixed, messages }).toEqual({ fixed: true, messages: [] });
-    expect(output).toContain(after);
+    const cwd = newProject('en');
+    expect(lintProject(cwd, '--fix')).toEqual({});
+    expect(readFileSync(join(cwd, 'locks.js'), 'utf8')).toBe(applyDiff(bugs, fenced('diff')));
   });
 
   test('the two commands are the ones of package.json', () => {
