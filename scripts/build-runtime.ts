@@ -135,9 +135,8 @@ async function bundleCli(): Promise<void> {
     plugins: [externalLibrary],
   });
   writeFileSync(join(outdir, 'THIRD-PARTY-LICENSES.txt'), collectLicenses(metafile));
-  // `explain` and `report` read the code examples of the language guides.
-  for (const guide of ['go.md', 'java.md', 'python.md'])
-    cpSync(join(root, '../docs', guide), join(outdir, guide));
+  // `explain` and `report` read the code examples of the other languages.
+  cpSync(join(root, '../docs/languages.md'), join(outdir, 'languages.md'));
 }
 
 // Node detects the exports of a CommonJS module only in the syntax that tsc emits, so that syntax stays.

@@ -569,7 +569,7 @@ func run(ctx context.Context, rdb *redis.Client, id string) error {
   ]);
 });
 
-describe.each(['docs/go.md', 'docs/go.zh-CN.md'])('%s', (page) => {
+describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => {
   const { fences } = readMarkdown(page, readFileSync(join(root, page), 'utf8'));
   const shown = (purpose: string): string =>
     (fences.find(({ info }) => info === `go ${purpose}`)?.code ?? '').replace('package order\n', '');

@@ -11,7 +11,7 @@ import { lintPython } from './lint-python.js';
 
 /** @param head what the linter adds above the text */
 function fixGuide(language: string, lint: (text: string) => Linter.LintMessage[], head = ''): string {
-  const path = `docs/${language}.md`;
+  const path = 'docs/languages.md';
   const { fences } = readMarkdown(path, readFileSync(join(root, path), 'utf8'));
   let text = fences.find(({ info }) => info === `${language} wrong`)?.code.replace(head, '') ?? '';
   for (let found = lint(text); found.length > 0; found = lint(text)) {

@@ -257,7 +257,7 @@ test('a cache that is filled under a lock is no lock; nor is a mark that nobody 
   expect(found(text)).toEqual([]);
 });
 
-describe.each(['docs/java.md', 'docs/java.zh-CN.md'])('%s', (page) => {
+describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => {
   const { fences } = readMarkdown(page, readFileSync(join(root, page), 'utf8'));
   const shown = (purpose: string): string =>
     fences.find(({ info }) => info === `java ${purpose}`)?.code ?? '';

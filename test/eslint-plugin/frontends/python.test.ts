@@ -439,7 +439,7 @@ ${many('total = order_id + ')}
   expect(found(text)).toEqual(['r.set: require-unique-token', 'r.delete: no-blind-release']);
 });
 
-describe.each(['docs/python.md', 'docs/python.zh-CN.md'])('%s', (page) => {
+describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => {
   const { fences } = readMarkdown(page, readFileSync(join(root, page), 'utf8'));
   const shown = (purpose: string): string =>
     fences.find(({ info }) => info === `python ${purpose}`)?.code ?? '';

@@ -3,8 +3,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageFolder } from '../installation.js';
 
+/** Returns the section on Go, Java or Python of the page that they share. */
 export const readGuide = (language: string): string =>
-  readFileSync(join(packageFolder, `dist/cli/${language}.md`), 'utf8');
+  readFileSync(join(packageFolder, 'dist/cli/languages.md'), 'utf8')
+    .split(/^## /m)
+    .find((section) => /^\w+/.exec(section)?.[0].toLowerCase() === language) ?? '';
 
 interface Explanation {
   readonly rule: string;
