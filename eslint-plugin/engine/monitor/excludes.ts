@@ -45,6 +45,7 @@ import {
   type TSESTree,
 } from '../syntax.js';
 import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
+import { finalizesWork } from './observables.js';
 import { isResponse, queryOf } from './scenarios/changes.js';
 import { findDeferredWork } from './timing.js';
 
@@ -89,7 +90,8 @@ function findWorkOutside(path: Section): Violation | null {
   const own = all.filter((work) => !isInHelper(work, owner, [acquire, release]));
   const isUnderLock = (work: Work): boolean => start < work.start && work.start <= end;
   const isOver = (work: Work): boolean =>
-    isUnderLock(work) && ((work.end ?? Infinity) <= end || waitsFor(release, work));
+    isUnderLock(work) &&
+    ((work.end ?? Infinity) <= end || waitsFor(release, work) || finalizesWork(release, work, trace));
   // A helper may record its holder with a command of its own.
   const done = all.filter(
     (work) => isOver(work) && (own.includes(work) || (isExternal(work) && work.kind !== 'command')),
