@@ -10,6 +10,14 @@ import { withoutTexts, withTexts, type StoredFix } from './fix-preview.js';
 import type { RequestOptions } from './options.js';
 import { recallFix, withRequest } from './plans.js';
 import type { Session } from './session.js';
+import { summarizeFile } from './summarize.js';
+
+export interface CompletePreview extends Rewrite {
+  /** The findings that the edited files still have. Their lines have moved, so each is named by its function and its key. */
+  readonly left: readonly Pick<Finding, 'keyPattern' | 'path' | 'rule' | 'within'>[];
+}
+
+type StoredPreview = Pick<CompletePreview, 'left'> & { readonly fix: StoredFix };
 
 /** A helper with many callers may take minutes to fix, which a check that only shows the fix must not spend. */
 const MAX_PREVIEW_PLANS = 16;
@@ -24,13 +32,14 @@ export async function previewCompleteFix(
   session: Session,
   finding: Finding,
   complete: Complete,
-): Promise<Rewrite | null> {
+): Promise<CompletePreview | null> {
   const { path, messageId, range } = finding;
-  const derive = (compute: () => StoredFix | null): Promise<Rewrite | null> =>
+  const derive = (compute: () => StoredPreview | null): Promise<CompletePreview | null> =>
     session.run(path, {}, () => {
       const stored = session.model.derive('preview', `${messageId} ${range[0]} ${path}`, compute);
-      const fix = stored && withTexts(stored, session.workspace.store);
-      return fix?.kind === 'declined' ? null : fix;
+      if (!stored) return null;
+      const fix = withTexts(stored.fix, session.workspace.store);
+      return fix.kind === 'declined' ? null : { ...fix, left: stored.left };
     });
   try {
     return await derive(() => {
@@ -40,10 +49,12 @@ export async function previewCompleteFix(
     if (!(error instanceof NotStored)) throw error;
   }
   const inputs = new Set([path]);
-  const fix = await session.cache.keepResultsAcross(() => planPreview(session, finding, complete, inputs));
+  const preview = await session.cache.keepResultsAcross(() =>
+    planPreview(session, finding, complete, inputs),
+  );
   return derive(() => {
     markRead(inputs);
-    return fix && withoutTexts(fix);
+    return preview;
   });
 }
 
@@ -53,12 +64,14 @@ async function planPreview(
   finding: Finding,
   complete: Complete,
   inputs: Set<string>,
-): Promise<Rewrite | null> {
+): Promise<StoredPreview | null> {
   const reads = new Set<Read>();
+  const edited = new Set<string>();
+  const left: CompletePreview['left'][number][] = [];
   let plans = 0;
   // A query forgets what it has read when the next step makes it run again.
   const noteInputs = (fix?: Fix): void => {
-    const edited = !fix || fix.kind === 'declined' ? [] : fix.files.map(({ path }) => path);
+    if (fix && fix.kind !== 'declined') for (const { path } of fix.files) edited.add(path);
     for (const input of [...listInputs(reads), ...edited]) inputs.add(input);
     reads.clear();
   };
@@ -66,13 +79,20 @@ async function planPreview(
     noteInputs(fix);
     if (++plans > MAX_PREVIEW_PLANS) throw new TooManyPlans();
   };
+  const onFixed = async (): Promise<void> => {
+    for (const path of edited) {
+      const { findings } = await session.run(path, { reads }, () => summarizeFile(session.requestFor(path)));
+      left.push(...findings.map(({ keyPattern, rule, within }) => ({ keyPattern, path, rule, within })));
+    }
+  };
   try {
     const planned = await session.run(finding.path, { reads }, () => recallFix(session, finding).fix);
     if (planned.kind === 'declined') return null;
     // Callers that move one by one take a plan each, so it is known beforehand if there will be too many.
     const callers =
       planned.id === 'passToken' && !finding.cause ? await countCallers(session, finding, reads) : 0;
-    return callers > MAX_PREVIEW_PLANS ? null : await complete({ planned, reads, onPlan });
+    const fix = callers > MAX_PREVIEW_PLANS ? null : await complete({ planned, reads, onPlan, onFixed });
+    return fix && { fix: withoutTexts(fix), left };
   } catch (error) {
     if (error instanceof TooManyPlans) return null;
     throw error;

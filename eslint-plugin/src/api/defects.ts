@@ -39,13 +39,33 @@ export const isAboutOwnership = (finding: Finding): boolean => rankOf(finding) >
 export const isSameKind = (a: Finding, b: Finding): boolean =>
   a.messageId === b.messageId || (isAboutOwnership(a) && isAboutOwnership(b));
 
+/** Names the faults that one change settles together. Null for a fault that stands alone. */
+function familyOf(finding: Finding): string | null {
+  if (isAboutOwnership(finding)) return 'ownership';
+  if (LOSS_MESSAGES.has(finding.messageId)) return 'loss';
+  return isLeak(finding) ? 'exits' : null;
+}
+
+/** True if a finding does harm only after a TTL has run out or a process has died. The others need no more than two requests. */
+const needsMishap = (finding: Finding): boolean =>
+  ['ownership', 'loss'].includes(familyOf(finding) ?? '') ||
+  !!finding.race?.steps.some(({ deed }) => deed === 'outlives' || deed === 'dies');
+
+/** Errors come before warnings, and a certain bug before a rare one. */
+export const compareUrgency = (a: Finding, b: Finding): number =>
+  Number(b.severity === 'error') - Number(a.severity === 'error') ||
+  Number(needsMishap(a)) - Number(needsMishap(b));
+
+/** Splits the findings of joined defects into the faults that each need an explanation, the most urgent first. */
+export const splitByFault = <Item extends Finding>(findings: readonly Item[]): [Item, ...Item[]][] =>
+  [...groupBy(findings, (finding) => familyOf(finding) ?? finding.rule).values()].sort(([a], [b]) =>
+    compareUrgency(a, b),
+  );
+
 /** Two critical sections on one key are two places to change, so the acquire is part of the group. */
 function groupOf(finding: Finding): string {
-  const { lockId, path, outline, messageId } = finding;
-  const kind =
-    (rankOf(finding) >= 0 && 'ownership') ||
-    (LOSS_MESSAGES.has(messageId) && 'loss') ||
-    (isLeak(finding) && 'exits');
+  const { lockId, path, outline } = finding;
+  const kind = familyOf(finding);
   if (lockId === null || !kind) return idOf(finding);
   return [kind, lockId, path, outline?.steps.find(({ role }) => role === 'acquire')?.range].join();
 }
@@ -112,7 +132,7 @@ export function groupDefects<Item extends Finding>(
         callers: (isShared ? wrong.flatMap(({ uses }) => uses[0] ?? []) : outside).sort(compareLocations),
       };
     })
-    .sort((a, b) => compareLocations(a.findings[0], b.findings[0]));
+    .sort(({ findings: [a] }, { findings: [b] }) => compareLocations(a, b) || compareUrgency(a, b));
 }
 
 /**

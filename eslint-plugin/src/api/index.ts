@@ -29,7 +29,7 @@ export {
 export { subtractBaseline } from './baseline/subtract.js';
 export type { CommentFault } from './comment-faults.js';
 export type { CompletionOptions } from './complete-fix.js';
-export { groupDefects, joinByRepair, type Defect } from './defects.js';
+export { compareUrgency, groupDefects, joinByRepair, splitByFault, type Defect } from './defects.js';
 export { leavesDecision, type Repair, type RepairStep } from '../fixes/repairs/index.js';
 export { decode, encode, type FileContent, type FileEncoding } from '../workspace/encoding.js';
 export { CancelledError, ConfigError, ParseError } from '../workspace/errors.js';

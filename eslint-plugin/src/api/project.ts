@@ -21,7 +21,7 @@ import { consultBaseline, type Acceptance } from './baseline/configured.js';
 import { BaselineQueries } from './baseline/queries.js';
 import { listCommentFaults, type CommentFault } from './comment-faults.js';
 import { completeFix, type CompletionOptions } from './complete-fix.js';
-import { previewCompleteFix } from './complete-preview.js';
+import { previewCompleteFix, type CompletePreview } from './complete-preview.js';
 import {
   applyFixes,
   type AppliedRewrite,
@@ -171,7 +171,7 @@ export class Project {
   }
 
   /** The result of `completeFix`, to show. It may come from an earlier run. Null also for a fix with too many steps. */
-  previewCompleteFix(finding: Finding): Promise<Rewrite | null> {
+  previewCompleteFix(finding: Finding): Promise<CompletePreview | null> {
     return previewCompleteFix(this.session, finding, (options) => this.completeFix(finding, options));
   }
 

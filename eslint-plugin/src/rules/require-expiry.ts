@@ -29,7 +29,8 @@ export default defineRule({
       const { site, related, keyState } = problem.finding;
       const expiry = related ? blameSite(related, keyState.key) : site;
       const range = [site.range[0], Math.max(site.range[1], expiry.range[1])] as const;
-      report({ ...problem, range, data: { line: lineOf(expiry) } });
+      const counterpart = problem.messageId === 'nonAtomicExpiry' ? expiry : undefined;
+      report({ ...problem, range, counterpart, data: { line: lineOf(expiry) } });
     }
   },
 });

@@ -30,7 +30,7 @@ test('findings are printed with their places and the right code, in both languag
   expect(english.stdout).toMatch(/^ +5 \| .*SetNX[^]*\(require-unique-token\)$/m);
   expect(english.stdout).toMatch(/^order\/order\.go:8:8 {2}error {2}lockproof\/no-blind-release$/m);
   expect(english.stdout).toContain(release);
-  expect(english.stdout).toContain('Checked 1 file: 1 finding (and 1 related)');
+  expect(english.stdout).toContain('Checked 1 file: 2 findings');
   const chinese = await check(folder, '--lang', 'zh-CN');
   expect(chinese.stdout).toContain(release);
 });

@@ -46,7 +46,7 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock says 
       is not a lock
 
     To apply the safe fixes, run: npx --no lockproof check --fix
-    Checked 3 files: 1 finding (and 1 related); 3 locks: 1 pass, 1 wrong, 1 undecided.
+    Checked 3 files: 2 findings; 3 locks: 1 pass, 1 wrong, 1 undecided.
     "
   `);
 });

@@ -571,7 +571,7 @@ test.each([
   expect(stdout).toMatch(/7 \| catch .*\n.*\n?.*goes on without the lock/);
   const { findings } = await checkJson(cwd, '--rule', 'no-unchecked-acquire');
   expect(findings.map(({ file }) => file)).toEqual(expect.arrayContaining(['a.js', 'b.js']));
-  expect(stdout).toContain(`1 finding (and ${findings.length - 1} related)`);
+  expect(stdout).toContain(`${findings.length} findings`);
 });
 
 test('two defects that one rewrite removes are one entry, and a small project has the fix of each entry', async () => {

@@ -37,7 +37,7 @@ test('findings are printed with their place, and --fix fixes them', async () => 
   const before = await lockproof(['check'], { cwd: folder, env: { CI: '' } });
   expect(before).toMatchObject({ code: 1, stderr: '' });
   expect(before.stdout).toMatch(/^src\/a\.js:6:\d+ {2}error {2}lockproof\/no-blind-release\n/);
-  expect(before.stdout).toContain(' check --fix\nChecked 2 files: 1 finding (and 1 related); ');
+  expect(before.stdout).toContain(' check --fix\nChecked 2 files: 2 findings; ');
   const fixed = await check(folder, 'src', '--fix');
   expect(fixed.stdout).toMatch(
     /^src\/a\.js:4 {2}fix {2}Give each request a token of its own\nFixed 1 file: src\/a\.js\nWork that can outlast the TTL still needs renewal; see .* explain require-renewal\nChecked 2 files: no findings; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,

@@ -107,7 +107,7 @@ test('a project without ESLint gets lockproof.config.json, and the runtime as a 
   const readJson = (file: string): unknown => JSON.parse(readFileSync(join(folder, file), 'utf8'));
   const { code, stdout, stderr } = await lockproofHere(['init', '--ci', '--yes'], { cwd: folder });
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-  expect(stdout).toContain('Checked 1 file: 1 finding (and 1 related)');
+  expect(stdout).toContain('Checked 1 file: 2 findings');
   expect(stdout).toMatch(/To fail CI on a wrong lock, run there: .*lockproof\S* check$/m);
   expect(readJson('package.json')).toEqual({ dependencies: runtime, devDependencies: {} });
   const { $schema } = readJson('lockproof.config.json') as { $schema: string };
@@ -119,7 +119,7 @@ test('a project without a configuration gets one, and its first check', async ()
   const folder = project(PACKAGES, { 'package.json': manifest, 'src/a.js': WRONG });
   const { code, stdout } = await lockproof(['init', '--yes'], { cwd: folder });
   expect(stdout).toContain('  + export default [lockproof.configs.typescript, lockproof.configs.ci];');
-  expect(stdout).toContain('Checked 2 files: 1 finding (and 1 related)');
+  expect(stdout).toContain('Checked 2 files: 2 findings');
   expect(code).toBe(0);
   const again = await lockproofHere(['init', '--json'], { cwd: folder });
   expect(JSON.parse(again.stdout)).toMatchObject({ config: 'eslint.config.mjs', changed: false });
@@ -234,6 +234,6 @@ test.each([
   const { code, stdout, stderr } = await lockproofHere(['init', '--yes'], { cwd: folder });
   expect(code).toBe(2);
   expect(stderr).toMatch(message);
-  expect(stdout).toContain('Checked 2 files: 1 finding (and 1 related)');
+  expect(stdout).toContain('Checked 2 files: 2 findings');
   expect(readFileSync(join(folder, 'eslint.config.js'), 'utf8')).toBe(config['eslint.config.js']);
 });

@@ -1,14 +1,20 @@
 /** Applies and records baselines. The plugin reads and matches them, for ESLint and the editor too. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { BaselineEntry } from 'eslint-plugin-lockproof/project';
+import type { BaselineEntry, HelperReference } from 'eslint-plugin-lockproof/project';
 import { groupBy } from '../groups.js';
 import { readOrNull, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
 import type { FileWrite } from '../replace-files.js';
 import { analyzeRecordedFiles, listRecords } from './baseline-scope.js';
 import { createHiddenTest } from './hidden.js';
-import { findingId, type BaselineSummary, type CheckResult } from './result.js';
+import {
+  findingId,
+  type BaselineSummary,
+  type CheckResult,
+  type NewCall,
+  type ReportedFinding,
+} from './result.js';
 import type { RunContext } from './run.js';
 import type { Selection } from './select.js';
 
@@ -71,7 +77,7 @@ export async function applyBaseline(
   selection: Selection,
   context: RunContext,
 ): Promise<Comparison | null> {
-  const { model, options, texts } = context;
+  const { model, options } = context;
   const { baselines } = context.analyzer.project;
   const partial = result.outcomes.filter(
     ({ status, reason }) => status === 'partial' && reason !== 'unknownSyntax',
@@ -108,18 +114,13 @@ export async function applyBaseline(
   );
   const newlyUsed = others.filter((finding) => fresh.get(finding)?.some(({ path }) => checked.has(path)));
   const isHidden = await createHiddenTest(newlyUsed, selection, context);
-  const findings = [...result.findings, ...newlyUsed.filter((finding) => !isHidden(finding))].flatMap(
-    (finding) => {
-      if (fresh.get(finding)?.length === 0) return finding;
-      const newCalls = fresh.get(finding)?.filter(({ path }) => scope.has(path)) ?? [];
-      if (newCalls.length === 0) return [];
-      const note = texts.check.newCallers([
-        ...new Set(newCalls.map(({ path, line }) => `${relativePath(path)}:${line}`)),
-      ]);
-      const lockId = shown.has(findingId(finding)) ? finding.lockId : null;
-      return { ...finding, lockId, message: finding.message + note, harm: finding.harm + note };
-    },
-  );
+  const findings: ReportedFinding[] = [];
+  for (const finding of [...result.findings, ...newlyUsed.filter((each) => !isHidden(each))]) {
+    const calls = fresh.get(finding)?.filter(({ path }) => scope.has(path)) ?? [];
+    const lockId = shown.has(findingId(finding)) ? finding.lockId : null;
+    if (fresh.get(finding)?.length === 0) findings.push(finding);
+    else if (calls.length > 0) findings.push(await withNewCalls({ ...finding, lockId }, calls, context));
+  }
   const old = result.findings.length - findings.filter((finding) => shown.has(findingId(finding))).length;
   return {
     ...baseline,
@@ -127,6 +128,22 @@ export async function applyBaseline(
     unused,
     result: { ...result, findings, baseline: { file: files.join(', '), written: null, old, repaired } },
   };
+}
+
+async function withNewCalls(
+  finding: ReportedFinding,
+  calls: readonly HelperReference[],
+  { analyzer, progress, texts }: RunContext,
+): Promise<ReportedFinding> {
+  const placeOf = ({ path, line }: HelperReference): string => `${relativePath(path)}:${line}`;
+  const byLine = groupBy(calls, placeOf);
+  const newCalls: NewCall[] = [];
+  for (const [call] of byLine.values()) {
+    const own = await analyzer.project.callerRace(call, finding.messageId, progress.request);
+    newCalls.push({ ...call, ttlMs: own?.outline.ttlMs ?? null });
+  }
+  const note = texts.check.newCallers([...byLine.keys()]);
+  return { ...finding, newCalls, message: finding.message + note, harm: finding.harm + note };
 }
 
 /** What a run reports of its baselines, and the writes that make it true. */

@@ -10,7 +10,7 @@ export interface Entry extends Defect<ReportedFinding> {
 /** Two defects of one lock, such as a separate EXPIRE and a blind DEL, may end in the same rewrite. */
 async function joinByFix(defects: readonly Defect<ReportedFinding>[], { analyzer }: Run): Promise<Entry[]> {
   const resultOf = async ({ findings: [finding] }: Defect<ReportedFinding>): Promise<string | undefined> => {
-    const fix = finding.fix && (await analyzer.project.previewCompleteFix(finding));
+    const fix = finding.fix && (await analyzer.project.previewCompleteFix(finding.fixedWith ?? finding));
     return fix?.files.map(({ path, after }) => path + after).join();
   };
   const entries: Entry[] = [];

@@ -48,6 +48,15 @@ export interface ReportedFinding extends Finding, ReturnType<typeof quoteCode> {
         readonly reason: string;
       }
     | null;
+  /** Set if `fix` is that of another finding, whose further steps remove this one too. */
+  readonly fixedWith?: ReportedFinding;
+  /** Set if the baseline has this finding of a helper: the calls that it lacks. */
+  readonly newCalls?: readonly NewCall[];
+}
+
+export interface NewCall extends HelperReference {
+  /** The TTL of this call's own lock; null if it is unknown. */
+  readonly ttlMs: number | null;
 }
 
 export type AppliedFix = FixDescription & Pick<Finding, 'path' | 'line' | 'rule' | 'keyPattern'>;

@@ -1,4 +1,5 @@
 /** Planning a fix costs more than finding its defect, so only the fixes that the output shows are planned. */
+import { isDeepStrictEqual } from 'node:util';
 import { countChecked, type CheckResult, type ReportedFinding } from './result.js';
 import type { RunContext } from './run.js';
 
@@ -31,5 +32,32 @@ export async function planShownFixes(result: CheckResult, context: RunContext): 
     const fix = await analyzer.previewFix(first);
     for (const finding of group) fixes.set(finding, fix);
   }
-  return { ...result, findings: findings.map((each) => ({ ...each, fix: fixes.get(each) ?? each.fix })) };
+  const planned = findings.map((each) => ({ ...each, fix: fixes.get(each) ?? each.fix }));
+  return { ...result, findings: await shareFixes(planned, locks, context) };
+}
+
+/** A finding may have no fix yet and get one after another's, as a release does once its acquire has NX. It then shares that fix. */
+async function shareFixes(
+  findings: readonly ReportedFinding[],
+  locks: CheckResult['locks'],
+  { model, analyzer }: RunContext,
+): Promise<ReportedFinding[]> {
+  const defects = model.groupDefects(findings, locks);
+  const declined = defects.filter((defect) => defect.findings[0].fix?.kind === 'declined');
+  const shared = new Map<ReportedFinding, ReportedFinding>();
+  // A safe fix comes last, so that it wins.
+  for (const kind of ['unsafe', 'safe'])
+    for (const defect of defects.filter((each) => each.findings[0].fix?.kind === kind)) {
+      const [first] = defect.findings;
+      const waiting = declined.filter((other) => other.locks.some((lock) => defect.locks.includes(lock)));
+      const fix = waiting.length > 0 ? await analyzer.project.previewCompleteFix(first) : null;
+      if (!fix) continue;
+      const isRemoved = ({ path, rule, within, keyPattern }: ReportedFinding): boolean =>
+        fix.files.some((file) => file.path === path) &&
+        !fix.left.some((left) => isDeepStrictEqual(left, { path, rule, within, keyPattern }));
+      const repaired = waiting.filter((other) => other.findings.every(isRemoved));
+      for (const finding of repaired.flatMap((other) => other.findings))
+        shared.set(finding, { ...finding, fix: first.fix, fixedWith: first });
+    }
+  return findings.map((finding) => shared.get(finding) ?? finding);
 }

@@ -4,11 +4,6 @@ import { help } from './help-texts.js';
 
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-const RELATED = message({
-  en: (count: number) => (count > 0 ? ` (and ${count} related)` : ''),
-  zh: (count) => (count > 0 ? `（另有 ${count} 个相关问题）` : ''),
-});
-
 export const catalog = {
   ...help,
 
@@ -63,6 +58,10 @@ export const catalog = {
   alsoAt: message({
     en: (places: readonly string[]) => `Also at ${places.join(', ')}`,
     zh: (places) => `同样的问题还出现在 ${places.join('、')}`,
+  }),
+  also: message({
+    en: (fault: string, rule: string) => `Also: ${fault} (${rule})`,
+    zh: (fault, rule) => `另外：${fault}（${rule}）`,
   }),
   usedBy: message({
     en: (locks: number, first: readonly string[]) =>
@@ -165,6 +164,7 @@ export const catalog = {
   /** The label of the other place that a fault needs, by message id. */
   counterparts: {
     lockOrder: { en: 'takes them in the opposite order', zh: '按相反的顺序加锁' },
+    nonAtomicExpiry: { en: 'sets the TTL', zh: '设置 TTL' },
     releaseBeforeCommit: { en: 'commits after the release', zh: '在释放锁之后才提交' },
     staleRead: { en: 'writes what the read has decided', zh: '按读到的旧值写入' },
     throwsLocked: { en: 'may throw', zh: '可能抛出异常' },
@@ -217,9 +217,9 @@ export const catalog = {
   }),
   baselineWritten: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'finding')} written to ${file}, counting related ones: later runs report only new ones. Commit the file, and name it as "baseline" in lockproof.config.json.`,
+      `${plural(count, 'finding')} written to ${file}: later runs report only new ones. Commit the file, and name it as "baseline" in lockproof.config.json.`,
     zh: (file, count) =>
-      `${count} 个问题（含相关问题）已写入 ${file}，之后只报告新问题。请提交该文件，并把它写入 lockproof.config.json 的 "baseline"。`,
+      `${count} 个问题已写入 ${file}，之后只报告新问题。请提交该文件，并把它写入 lockproof.config.json 的 "baseline"。`,
   }),
   baselineKnows: message({
     en: (file: string, count: number) =>
@@ -230,6 +230,12 @@ export const catalog = {
     en: (places: readonly string[]) =>
       ` The baseline has this finding, but not its use at ${places.join(', ')}.`,
     zh: (places) => `基线记录了这个问题，但没有记录 ${places.join('、')} 处的调用。`,
+  }),
+  atNewCall: message({
+    en: (fault: string, helper: string, key: string | null, ttl: string | null) =>
+      `${fault} (in the helper at ${helper}). The baseline has this finding, but not this call${key ? ` for \`${key}\`` : ''}${ttl ? `, whose TTL is ${ttl}` : ''}.`,
+    zh: (fault, helper, key, ttl) =>
+      `${fault}（位于 ${helper} 的辅助函数中）。基线记录了这个问题，但没有记录这次${key ? `针对 \`${key}\` 的` : ''}调用${ttl ? `，它的 TTL 是 ${ttl}` : ''}。`,
   }),
   baselinePruned: message({
     en: (file: string) => `Removed from ${file} what no longer occurs. Commit the file.`,
@@ -279,8 +285,8 @@ export const catalog = {
   }),
   baselineUpdated: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'finding')} written to ${file}, counting related ones. Review the change, and commit it.`,
-    zh: (file, count) => `${count} 个问题（含相关问题）已写入 ${file}。请检查这些改动并提交。`,
+      `${plural(count, 'finding')} written to ${file}. Review the change, and commit it.`,
+    zh: (file, count) => `${count} 个问题已写入 ${file}。请检查这些改动并提交。`,
   }),
   cannotPruneAfter: message({
     en: (file: string) => `the baseline was not pruned, because ${file} could not be checked`,
@@ -367,15 +373,13 @@ export const catalog = {
   }),
   noLocks: { en: 'no Redis lock found', zh: '没有找到 Redis 锁' },
   findingCount: message({
-    en: (count: number, related: number) =>
-      count === 0 ? 'no findings' : plural(count, 'finding') + RELATED.en(related),
-    zh: (count, related) => (count === 0 ? '没有发现问题' : `发现 ${count} 个问题${RELATED.zh(related)}`),
+    en: (count: number) => (count === 0 ? 'no findings' : plural(count, 'finding')),
+    zh: (count) => (count === 0 ? '没有发现问题' : `发现 ${count} 个问题`),
   }),
   newFindingCount: message({
-    en: (count: number, related: number, known: number) =>
-      `${count === 0 ? 'no new findings' : plural(count, 'new finding')}${RELATED.en(related)}, ${known} in the baseline`,
-    zh: (count, related, known) =>
-      `${count === 0 ? '没有新问题' : `发现 ${count} 个新问题`}${RELATED.zh(related)}，基线中有 ${known} 个`,
+    en: (count: number, known: number) =>
+      `${count === 0 ? 'no new findings' : plural(count, 'new finding')}, ${known} in the baseline`,
+    zh: (count, known) => `${count === 0 ? '没有新问题' : `发现 ${count} 个新问题`}，基线中有 ${known} 个`,
   }),
   lockCount: message({
     en: (pass: number, wrong: number, undecided: number, suppressed: number) =>

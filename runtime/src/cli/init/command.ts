@@ -6,7 +6,6 @@ import { toJson } from '../check/formats/json.js';
 import { printSummary } from '../check/formats/summary.js';
 import { readOptions } from '../check/options.js';
 import type { Session } from '../check/progress.js';
-import { listEntries } from '../check/repairs.js';
 import { exitCodeOf } from '../check/result.js';
 import { runCheck } from '../check/run.js';
 import { defineCommand, EXIT, limitArguments, Problem, type Call } from '../command.js';
@@ -58,7 +57,7 @@ export const command = defineCommand(FLAGS, async (call) => {
   const run = await runCheck({ ...call, model, options });
   // The findings of the first check are no failure of the set-up.
   const isChecked = exitCodeOf(run.result, run.options) !== EXIT.failed;
-  printSummary(run, (await listEntries(run)).length);
+  printSummary(run);
   // Rules that are added by hand need the baseline too. It must not come from a check that has skipped the project's settings.
   const ci =
     values.ci && isChecked && !hasSkippedSettings ? await setUpCi(run, values.yes ?? false) : NO_CI_SETUP;

@@ -25,29 +25,43 @@ const MAX_CALLERS = 3;
 
 /** The first line is `FILE:LINE:COLUMN  LEVEL  RULE`, which problem matchers and scripts rely on. */
 export async function formatDefect(defect: Entry, showsPreview: boolean, run: Run): Promise<string[]> {
-  const { terminal, texts } = run;
-  const { findings } = defect;
-  const [finding] = findings;
-  const { severity, rule, headline, harm } = finding;
+  const { model, terminal, texts } = run;
+  const [main = defect.findings, ...others] = model.splitByFault(defect.findings);
+  const [finding] = main;
+  const { severity, rule, headline } = finding;
   const level = terminal.styled(COLORS[severity], texts.check.levels[severity]);
   const handler = findHandler(finding);
   // The helper's own analysis may lack the work, and so report nothing.
   const place = handler && handler.path !== finding.path ? handler : finding;
+  const explain = (findings: Entry['findings'], title: string): string[] => [
+    terminal.styled('bold', paragraph(title, run)),
+    ...explainFault({ ...defect, findings }, place.path, run),
+  ];
+  const callers = describeCallers(defect, run);
+  return [
+    `${formatPosition(place)}  ${level}  ${rule}`,
+    ...explain(main, headline),
+    ...others.flatMap((other) => explain(other, texts.check.also(other[0].headline, ruleName(other[0])))),
+    ...(callers ? [paragraph(callers, run)] : []),
+    ...formatRepair(defect, run),
+    ...formatFix(defect, run),
+    ...(showsPreview ? await formatPreview(defect, run) : []),
+  ];
+}
+
+/** The code of one fault, and its harm. @param home the file that the entry names */
+function explainFault(fault: Entry, home: string, run: Run): string[] {
+  const { findings } = fault;
+  const [finding] = findings;
   const positions = findings.map(formatPosition);
   const unframed = positions.filter(
     (one, index) => index >= countFramed(finding) && positions.indexOf(one) === index,
   );
-  const places = [unframed.length > 0 && texts.check.alsoAt(unframed), describeCallers(defect, run)];
   return [
-    `${formatPosition(place)}  ${level}  ${rule}`,
-    terminal.styled('bold', paragraph(headline, run)),
-    ...drawFrame(listLabels(defect, run), place.path, run),
-    ...(harm ? [paragraph(harm, run)] : []),
+    ...drawFrame(listLabels(fault, run), home, run),
+    ...(finding.harm ? [paragraph(finding.harm, run)] : []),
     ...formatRace(finding, run),
-    ...places.flatMap((sentence) => (sentence ? paragraph(sentence, run) : [])),
-    ...formatRepair(defect, run),
-    ...formatFix(finding, run),
-    ...(showsPreview ? await formatPreview(defect, run) : []),
+    ...(unframed.length > 0 ? [paragraph(run.texts.check.alsoAt(unframed), run)] : []),
   ];
 }
 
@@ -116,17 +130,20 @@ function formatRepair({ findings, repair }: Entry, run: Run): string[] {
   return [paragraph(hasCode ? check.sentence(sentence) : sentence, run), ...formatSteps(repair, run)];
 }
 
-function formatFix({ fix }: ReportedFinding, run: Run): string[] {
+function formatFix({ findings }: Entry, run: Run): string[] {
+  const [{ fix }] = findings;
   const { next } = run.texts.check;
   if (!fix || fix.kind === 'declined') return [];
   if (fix.kind === 'safe' && run.options.fix === 'write') return [paragraph(`→ ${next.notApplied}`, run)];
   const offer = fix.kind === 'safe' ? next.offer(fix.title) : next.offerUnsafe(fix.title);
-  const remarks = [...fix.changes, ...fix.notes].map((remark) => `! ${remark}`);
-  return [offer, ...remarks].map((line) => paragraph(line, run));
+  const remarks = findings.flatMap(({ fix: each }) =>
+    each?.kind === fix.kind ? [...each.changes, ...each.notes].map((remark) => `! ${remark}`) : [],
+  );
+  return [offer, ...new Set(remarks)].map((line) => paragraph(line, run));
 }
 
 async function formatPreview({ findings }: Entry, run: Run): Promise<string[]> {
-  const fix = await run.analyzer.project.previewCompleteFix(findings[0]);
+  const fix = await run.analyzer.project.previewCompleteFix(findings[0].fixedWith ?? findings[0]);
   return fix ? drawPreview(fix, findings, run) : [];
 }
 

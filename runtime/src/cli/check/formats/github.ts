@@ -4,6 +4,7 @@ import { relativePath } from '../../paths.js';
 import { mapRepairs } from '../repairs.js';
 import { listIncomplete, listUndecided } from '../result.js';
 import type { Run } from '../run.js';
+import { listAnnotations } from './annotations.js';
 import { summarizeRepair } from './repair.js';
 import { printSummary } from './summary.js';
 import {
@@ -41,11 +42,11 @@ export function printForGithub(run: Run): void {
     terminal.say(`::${level} ${properties.join(',')}::${escapeData(lines.join('\n'))}`);
   };
   const repairs = mapRepairs(run);
-  for (const finding of result.findings) {
+  for (const { finding, place, message } of listAnnotations(run)) {
     const repair = repairs.get(finding);
     const step = describeNextStep(finding, run);
     const advice = repair ? check.next.withHelp(summarizeRepair(repair, finding, run), step) : step;
-    annotate(finding.severity, finding, finding.rule, finding.message, advice);
+    annotate(finding.severity, place, finding.rule, message, advice);
   }
   const undecidedLevel = options.failOn === 'undecided' ? 'error' : 'notice';
   for (const lock of listUndecided(result)) {

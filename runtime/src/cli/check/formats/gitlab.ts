@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ancestorsOf, relativePath } from '../../paths.js';
 import type { Run } from '../run.js';
+import { listAnnotations } from './annotations.js';
 import { createFingerprinter } from './fingerprint.js';
 
 /**
@@ -18,16 +19,16 @@ function findProjectFolder({ model, analyzer: { setup } }: Run): string {
 }
 
 export function toGitlab(run: Run): object[] {
-  const { result, analyzer } = run;
+  const { analyzer } = run;
   const fingerprint = createFingerprinter(findProjectFolder(run));
-  return result.findings.map((finding) => ({
-    description: finding.message,
+  return listAnnotations(run).map(({ finding, place, message }) => ({
+    description: message,
     check_name: finding.rule,
     fingerprint: fingerprint(finding),
     severity: finding.severity === 'error' ? 'critical' : 'minor',
     location: {
-      path: relativePath(finding.path, analyzer.setup.root),
-      lines: { begin: finding.line, end: finding.endLine },
+      path: relativePath(place.path, analyzer.setup.root),
+      lines: { begin: place.line, end: place.endLine },
     },
   }));
 }

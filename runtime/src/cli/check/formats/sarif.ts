@@ -17,6 +17,7 @@ import {
   type ReportedFinding,
 } from '../result.js';
 import type { Run } from '../run.js';
+import { listAnnotations } from './annotations.js';
 import { createFingerprinter } from './fingerprint.js';
 import { summarizeRepair } from './repair.js';
 import { describeDoubt } from './wording.js';
@@ -68,18 +69,16 @@ function toResults(run: Run): object[] {
   const [v1, v2] = [createFingerprinter(process.cwd()), createFingerprinter(run.analyzer.setup.root)];
   const uses = new Map<string | null, Lock['uses']>(result.locks.map((lock) => [lock.id, lock.uses]));
   const repairs = mapRepairs(run);
-  const describe = (finding: ReportedFinding): string => {
+  const describe = (finding: ReportedFinding, message: string): string => {
     const repair = repairs.get(finding);
-    return repair
-      ? texts.check.withSentence(finding.message, summarizeRepair(repair, finding, run))
-      : finding.message;
+    return repair ? texts.check.withSentence(message, summarizeRepair(repair, finding, run)) : message;
   };
-  return result.findings.map((finding) => ({
+  return listAnnotations(run).map(({ finding, place, message }) => ({
     ruleId: finding.rule,
     ruleIndex: Object.keys(model.RULES).indexOf(ruleName(finding)),
     level: finding.severity,
-    message: toMessage(describe(finding)),
-    locations: [toLocation(finding, run)],
+    message: toMessage(describe(finding, message)),
+    locations: [toLocation(place, run)],
     relatedLocations: uses
       .get(finding.lockId)
       ?.slice(0, MAX_RELATED_LOCATIONS)

@@ -7,8 +7,7 @@ import { printFixes } from './fixes.js';
 import { formatRerun } from './hints.js';
 import { describeCommentFault, formatPosition } from './wording.js';
 
-/** @param entries the number of entries above, each of which may also show related findings */
-export function printSummary(run: Run, entries = run.result.findings.length): void {
+export function printSummary(run: Run): void {
   const { result, options, terminal } = run;
   printSkipped(run);
   printIncomplete(run);
@@ -21,7 +20,7 @@ export function printSummary(run: Run, entries = run.result.findings.length): vo
   const { wrong, undecided } = countLocks(result, options);
   const isClean = listIncomplete(result).length + wrong + undecided === 0 && countChecked(result) > 0;
   const color = exitCodeOf(result, options) !== EXIT.fine ? 'red' : isClean ? 'green' : 'yellow';
-  terminal.say(terminal.styled(color, describeCounts(run, entries)));
+  terminal.say(terminal.styled(color, describeCounts(run)));
 }
 
 /** Offers the next kind of fix. One of a kind that this run has applied is left because it edits an excluded file. */
@@ -36,7 +35,7 @@ function printNextFix({ result, options, terminal, texts: { check } }: Run): voi
     terminal.say(check.unsafeForBaseline(formatRerun(options, '--fix-dry-run', '--unsafe-fixes')));
 }
 
-function describeCounts({ result, options, texts: { check } }: Run, entries: number): string {
+function describeCounts({ result, options, texts: { check } }: Run): string {
   const { findings, locks, baseline } = result;
   const files = countChecked(result);
   const incomplete = listIncomplete(result);
@@ -47,9 +46,8 @@ function describeCounts({ result, options, texts: { check } }: Run, entries: num
   const known = baseline?.written ?? baseline?.old ?? 0;
   // An undecided lock may well be wrong, so only the count of locks speaks then.
   const isOpen = findings.length + known === 0 && undecided > 0 && !options.rules;
-  const related = findings.length - entries;
   const found =
-    known > 0 ? check.newFindingCount(entries, related, known) : check.findingCount(entries, related);
+    known > 0 ? check.newFindingCount(findings.length, known) : check.findingCount(findings.length);
   return check.checked(
     files,
     [

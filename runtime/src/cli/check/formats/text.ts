@@ -39,7 +39,7 @@ export async function printText(run: Run): Promise<void> {
       `${unplanned < defects.length ? check.moreFixes(unplanned, command) : check.noFixesPlanned(command)}\n`,
     );
   if (!options.listsLocks) printUndecided(run);
-  printSummary(run, defects.length);
+  printSummary(run);
 }
 
 /** The short entries come first, so that those which need attention stand next to the findings. */
