@@ -62,7 +62,7 @@ it('fixes the lock from the panel, which then shows the race ending well', async
   await workbench.save('stock.ts');
   expect(project.read('stock.ts')).toBe(repairedLock);
   await workbench.waitForProblems('lockproof', []);
-  await workbench.waitForLanguageStatus(/No wrong lock/);
+  await workbench.waitForLanguageStatus(/Lockproof: No wrong lock/);
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1096

@@ -70,7 +70,12 @@ describe('in the window of one folder', () => {
     const { page } = workbench;
     await workbench.openFile('src/start.js');
     await page.locator('.part.activitybar').getByRole('tab', { name: 'Redis Locks' }).click();
-    await page.locator('.part.sidebar').getByRole('button', { name: 'Scan Workspace' }).last().click();
+    const sidebar = page.locator('.part.sidebar');
+    await sidebar.locator('.monaco-list-row', { hasText: 'job:lock:*' }).waitFor();
+    await sidebar.getByText('Only the open files').waitFor();
+    await workbench.saveArtifact('open-locks');
+    await sidebar.hover();
+    await sidebar.getByRole('button', { name: 'Scan Workspace' }).last().click();
     expect(await workbench.waitForNotification(/^Findings:/)).toMatch(/^Findings: 3, in 2 of 3 files/);
     await workbench.waitForProblems('lockproof', [...FOUND, SPLIT]);
     await workbench.screenshot('scan');

@@ -30,7 +30,7 @@ it('reports the calls of a wrong helper, with its fix and race and a link to it'
   );
   const actions = await caller.codeActions(caller.rangeOf("unlock('cron"));
   expect(actions.map(({ title }) => title)).toContain('Show the race');
-  expect(actions.filter(({ title }) => title.startsWith('Disable'))).toEqual([]);
+  expect(actions.filter(({ title }) => title.includes('for this'))).toEqual([]);
   expect(apply(actions[0]?.edit)).toEqual(expect.arrayContaining(['backup.js', 'mutex.js']));
 });
 

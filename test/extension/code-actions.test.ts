@@ -46,12 +46,12 @@ describe('quick fixes', () => {
   const client = { language: 'en', isExtension: true } as const;
   const edit = { textDocument: { uri, version: 7 }, edits: [{ range: finding.range, newText: '' }] };
   const safe = { title: 'Safe', isSafe: true, caveats: [], edits: [edit] };
-  const unsafe = { ...safe, title: 'Unsafe', isSafe: false, caveats: ['The TTL changes'] };
+  const unsafe = { ...safe, title: 'Add a TTL', isSafe: false, caveats: ['The TTL changes'] };
 
   it('move caveats that would not fit the title into a preview', () => {
     const caveats = ['The work now throws if it loses the lock. '.repeat(4)];
     const { title, edit: change } = toAction(uri, { ...unsafe, caveats }, client);
-    expect(title).toBe('Unsafe… (review its changes first)');
+    expect(title).toBe('Unsafe: Add a TTL… (review its changes first)');
     expect(change?.changeAnnotations?.fix?.label).toContain(caveats[0]);
   });
 
@@ -66,7 +66,7 @@ describe('quick fixes', () => {
     const actions = listQuickFixes(uri, offers, client);
     expect(actions.map(({ title, isPreferred }) => [title, isPreferred])).toEqual([
       ['Safe', true],
-      ['Unsafe. The TTL changes', false],
+      ['Unsafe: Add a TTL. The TTL changes', false],
       ['By hand', false],
       ['Show the race', undefined],
       [`Disable ${rule} for this line`, undefined],
@@ -79,7 +79,7 @@ describe('quick fixes', () => {
   it('get a preview if the user has not read what they change', () => {
     expect(toAction(uri, safe, client, true).edit?.changeAnnotations).toBeUndefined();
     expect(toAction(uri, unsafe, client, true).edit?.changeAnnotations).toMatchObject({
-      fix: { label: 'Unsafe. The TTL changes' },
+      fix: { label: 'Unsafe: Add a TTL. The TTL changes' },
       optional: { needsConfirmation: true },
     });
   });

@@ -150,7 +150,10 @@ it('plans no fix for the menu of a large repository, but on a click', async () =
     title: 'Fix no-blind-release…',
     command: { command: 'lockproof.chooseFix' },
   });
-  expect(others.map(({ title }) => title)).toEqual(['Show the race']);
+  expect(others.map(({ title }) => title)).toEqual([
+    'Show the race',
+    'Disable lockproof/no-blind-release in mutex.js:9, for all its callers',
+  ]);
 
   const chosen = await trusted.connection.sendRequest(
     FixesRequest,

@@ -46,7 +46,7 @@ it('finds what an ordinary line has changed once typing has stopped', async () =
 });
 
 it.each([
-  ['a finding', LONG.replace('await redis.del(key);', ''), []],
+  ['a finding', LONG.replace('await redis.del(key);', ''), [8]],
   [
     'a directive',
     LONG.replace(

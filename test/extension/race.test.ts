@@ -98,12 +98,12 @@ ${REDIS}export async function run(work) {
   };
   const document = await createWorkspace(server, config).open('job.js', text);
   expect(await document.diagnostics()).toMatchObject([
+    { code: 'lockproof/require-unique-token', severity: 1 },
     {
       code: 'lockproof/require-release',
       severity: 2,
       range: { start: document.rangeOf('redis.set(').start },
     },
-    { code: 'lockproof/require-unique-token', severity: 1 },
   ]);
   const { value } = (await document.hover('redis.set('))?.contents as MarkupContent;
   expect(value).toContain("A deletes B's lock");

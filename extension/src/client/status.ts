@@ -9,7 +9,7 @@ import type { Server } from './server.js';
 
 const DEFAULTS = { detail: '', severity: LanguageStatusSeverity.Information, busy: false };
 
-type Label = Partial<typeof DEFAULTS> & { readonly text: string };
+type Label = Partial<typeof DEFAULTS> & { readonly text: string; readonly tooltip?: string };
 
 export function showStatus(server: Server, findings: Findings): { dispose(): unknown }[] {
   const item = languages.createLanguageStatusItem(`${LOCKPROOF}.status`, DOCUMENTS);
@@ -22,7 +22,7 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
         detail: l10n.t('See the output for the reason.'),
         severity: LanguageStatusSeverity.Error,
       };
-    if (!uri) return { text: 'Lockproof' };
+    if (!uri) return { text: '' };
     const status = server.statusOf(uri.toString());
     // The first analysis in a large project takes seconds.
     return status
@@ -31,8 +31,10 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
   };
 
   const update = () => {
-    Object.assign(item, DEFAULTS, labelOf(window.activeTextEditor?.document.uri));
-    item.command = commandOf(server.client.state);
+    const { text, tooltip, ...label } = labelOf(window.activeTextEditor?.document.uri);
+    // The hover lists the items of all extensions, and does not show their names.
+    Object.assign(item, DEFAULTS, label, { text: text ? l10n.t('Lockproof: {0}', text) : 'Lockproof' });
+    item.command = { ...commandOf(server.client.state), ...(tooltip && { tooltip }) };
   };
   update();
   return [
@@ -55,7 +57,8 @@ function labelOfDocument({ state, findings, ms, reason = '' }: StatusParams, hid
   const detail = reason || (hidden > 0 ? l10n.t('{0} shown by another extension, {1}', hidden, time) : time);
   switch (state) {
     case 'clean':
-      return { text: l10n.t('No wrong lock'), detail };
+      // What a pass rests on takes several sentences, which would push the link out of the hover.
+      return { text: l10n.t('No wrong lock'), detail: time, tooltip: reason };
     case 'findings':
       return { text: findings === 1 ? l10n.t('1 finding') : l10n.t('{0} findings', findings), detail };
     case 'inconclusive':

@@ -154,12 +154,15 @@ export interface ScanUpdate {
 /** Server to client, at the end of a scan and whenever its results change. */
 export const ScanUpdateNotification = new NotificationType<ScanUpdate>('lockproof/scanUpdate');
 
+/** Client to server: the locks that the open documents take part in, the most severe first. */
+export const OpenLocksRequest = new RequestType0<readonly LockEntry[], void>('lockproof/openLocks');
+
 export interface AnnotateParams {
   readonly lockId: string;
   readonly annotation: Annotation;
 }
 
-/** Client to server: the edit that marks a scanned lock as a lock or as none; null if no comment can be placed. */
+/** Client to server: the edit that marks a listed lock as a lock or as none; null if no comment can be placed. */
 export const AnnotateRequest = new RequestType<AnnotateParams, WorkspaceEdit | null, void>(
   'lockproof/annotate',
 );

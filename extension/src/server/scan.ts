@@ -1,10 +1,9 @@
 /** Analyses the workspace in the background, and keeps the results current as buffers and files change. */
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { Range, type CancellationToken, type TextDocumentEdit } from 'vscode-languageserver/node';
+import { Range, type CancellationToken } from 'vscode-languageserver/node';
 import {
   ScanUpdateNotification,
-  type AnnotateParams,
   type Note,
   type ScannedFile,
   type ScanPart,
@@ -141,11 +140,6 @@ export class Scan {
 
   markEdited(path: string): void {
     this.markChanged([path], TYPING_PAUSE_MS);
-  }
-
-  annotate(params: AnnotateParams, token: CancellationToken): Promise<TextDocumentEdit[]> {
-    this.#threads.invalidate('disk');
-    return this.#threads.run('annotateLock', { ...params, targets: this.listTargets() }, { token });
   }
 
   async #update(token: CancellationToken): Promise<void> {

@@ -10,6 +10,7 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import {
   AnnotateRequest,
   DebugInfoRequest,
+  OpenLocksRequest,
   ScanFilesNotification,
   ScanProgress,
   ScanRequest,
@@ -27,7 +28,7 @@ import { Publisher } from './publisher.js';
 import { Replays } from './replays.js';
 import { Reports } from './reports.js';
 import { Scan } from './scan.js';
-import { followDocuments, propagateDiskChange, type Session } from './session.js';
+import { followDocuments, listOpenTargets, propagateDiskChange, type Session } from './session.js';
 import { VERSION } from './version.js';
 import { Window } from './window.js';
 
@@ -112,7 +113,8 @@ function createSession(connection: Connection): Session {
   return session;
 }
 
-function handleScanRequests({ connection, scan, publisher, window }: Session): void {
+function handleScanRequests(session: Session): void {
+  const { connection, scan, publisher, threads, window } = session;
   connection.onRequest(ScanRequest, ({ uris, partialResultToken }, token) => {
     publisher.schedule();
     return scan.run(uris, token, (part) => {
@@ -123,8 +125,17 @@ function handleScanRequests({ connection, scan, publisher, window }: Session): v
   connection.onNotification(ScanFilesNotification, ({ uris }) => {
     scan.setFiles(uris);
   });
+  connection.onRequest(OpenLocksRequest, async (token) =>
+    threads.run(
+      'listLocks',
+      { targets: await listOpenTargets(session, token) },
+      { token, isBackground: true },
+    ),
+  );
   connection.onRequest(AnnotateRequest, async (params, token) => {
-    const edits = await scan.annotate(params, token);
+    threads.invalidate('disk');
+    const targets = scan.isActive ? scan.listTargets() : await listOpenTargets(session, token);
+    const edits = await threads.run('annotateLock', { ...params, targets }, { token });
     if (edits.length <= 1) return edits[0] ? { documentChanges: edits } : null;
     return withPreview({ title: `lockproof: ${params.annotation}`, caveats: [], edits }, window);
   });

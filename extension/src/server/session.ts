@@ -2,6 +2,7 @@
 import type { CancellationToken, Connection, TextDocuments } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { AnalysisThreads } from './analysis/threads.js';
+import type { Target } from './analysis/types.js';
 import type { Publisher } from './publisher.js';
 import type { Replays } from './replays.js';
 import type { Report, Reports } from './reports.js';
@@ -30,6 +31,19 @@ export async function reportOf(
 ): Promise<Report> {
   const document = documents.get(uri);
   return document ? reports.of(document, { token }) : { state: 'skipped', findings: [] };
+}
+
+/** The open documents whose current text has been analysed. */
+export async function listOpenTargets(
+  { documents, reports }: Session,
+  token: CancellationToken,
+): Promise<Target[]> {
+  const targets: Target[] = [];
+  for (const document of documents.all()) {
+    const { target } = await reports.of(document, { token, isBackground: true });
+    if (target) targets.push(target);
+  }
+  return targets;
 }
 
 export function propagateDiskChange({ threads, publisher, scan }: Session, paths: readonly string[]): void {

@@ -18,8 +18,9 @@ const catalog = {
   },
   inHelper: message({
     en: (finding: string, place: string, key: string | null) =>
-      `${key === null ? 'This call' : `“${key}”`} goes through ${place}. ${finding}`,
-    zh: (finding, place, key) => `${key === null ? '这个调用' : `“${key}”`}会经过 ${place}。${finding}`,
+      `${finding} The fault is in ${place}, which ${key === null ? 'this call' : `“${key}”`} goes through.`,
+    zh: (finding, place, key) =>
+      `${finding}问题位于 ${place}，${key === null ? '这个调用' : `“${key}”`}会经过那里。`,
   }),
   inBaseline: message({
     en: (finding: string) => `In the baseline: ${finding}`,
@@ -45,6 +46,10 @@ const catalog = {
   disableLine: message({
     en: (rule: string) => `Disable ${rule} for this line`,
     zh: (rule) => `在这一行禁用 ${rule}`,
+  }),
+  disableInHelper: message({
+    en: (rule: string, place: string) => `Disable ${rule} in ${place}, for all its callers`,
+    zh: (rule, place) => `在 ${place} 禁用 ${rule}（对所有调用方生效）`,
   }),
   disableFile: message({
     en: (rule: string) => `Disable ${rule} for this file`,
@@ -106,6 +111,10 @@ const catalog = {
     zh: (fixes, file) => `已生成 ${fixes} 项，正在处理 ${file}`,
   }),
   fixAll: { en: 'Apply all safe lock fixes', zh: '应用所有安全的锁修复' },
+  unsafe: message({
+    en: (title: string) => `Unsafe: ${title}`,
+    zh: (title) => `不安全：${title}`,
+  }),
   inFiles: message({
     en: (title: string, files: number) => `${title} (${files} files)`,
     zh: (title, files) => `${title}（${files} 个文件）`,

@@ -1,13 +1,30 @@
-/** The "Redis Locks" view. While it has no rows, the manifest's welcome text offers a scan. */
-import { commands, EventEmitter, TreeItem, window, type Disposable } from 'vscode';
-import type { ScanUpdate } from '../../protocol/messages.js';
+/** The "Redis Locks" view: the locks of the last scan, or else those of the open files. Without rows, the manifest's welcome text offers a scan. */
+import {
+  CancellationTokenSource,
+  commands,
+  Disposable,
+  EventEmitter,
+  l10n,
+  languages,
+  TreeItem,
+  window,
+  workspace,
+} from 'vscode';
+import { OpenLocksRequest, type ScanUpdate } from '../../protocol/messages.js';
 import { LOCKPROOF } from '../../protocol/names.js';
+import type { Server } from '../server.js';
 import { createLockRows, createUncheckedRow, type Row } from './rows.js';
 
 const VIEW = `${LOCKPROOF}.locks`;
+/** Each keystroke has a document checked. */
+const PAUSE_MS = 500;
 
 export class LocksView implements Disposable {
+  readonly #server: Server;
   #rows: Row[] = [];
+  #isScanned = false;
+  #timer: NodeJS.Timeout | undefined;
+  #request: CancellationTokenSource | undefined;
   readonly #changed = new EventEmitter<void>();
   readonly #view = window.createTreeView<Row>(VIEW, {
     showCollapseAll: true,
@@ -17,13 +34,28 @@ export class LocksView implements Disposable {
       getTreeItem: (row) => Object.assign(new TreeItem(''), row),
     },
   });
+  readonly #subscriptions: Disposable;
+
+  constructor(server: Server) {
+    this.#server = server;
+    const refresh = this.#scheduleOpenLocks.bind(this);
+    this.#subscriptions = Disposable.from(
+      this.#view,
+      this.#changed,
+      this.#view.onDidChangeVisibility(refresh),
+      server.onDidCheck(refresh),
+      languages.onDidChangeDiagnostics(refresh), // a helper may have changed on disk
+      workspace.onDidCloseTextDocument(refresh),
+    );
+  }
 
   /** @param update null until a scan has finished */
   update(update: Omit<ScanUpdate, 'results'> | null): void {
     const { locks = [], unchecked = [] } = update ?? {};
-    this.#rows = [...createLockRows(locks), ...(unchecked.length > 0 ? [createUncheckedRow(unchecked)] : [])];
-    this.#changed.fire();
-    void commands.executeCommand('setContext', `${LOCKPROOF}.isScanned`, update !== null);
+    this.#isScanned = update !== null;
+    this.#show([...createLockRows(locks), ...(unchecked.length > 0 ? [createUncheckedRow(unchecked)] : [])]);
+    void commands.executeCommand('setContext', `${LOCKPROOF}.isScanned`, this.#isScanned);
+    this.#scheduleOpenLocks();
   }
 
   async reveal(): Promise<void> {
@@ -31,7 +63,40 @@ export class LocksView implements Disposable {
   }
 
   dispose(): void {
-    this.#view.dispose();
-    this.#changed.dispose();
+    this.#cancel();
+    this.#subscriptions.dispose();
+  }
+
+  #show(rows: Row[]): void {
+    const isPartial = !this.#isScanned && rows.length > 0;
+    this.#rows = rows;
+    this.#view.message = isPartial
+      ? l10n.t('Only the open files. Scan the workspace to list all locks.')
+      : '';
+    this.#changed.fire();
+  }
+
+  #cancel(): void {
+    clearTimeout(this.#timer);
+    this.#request?.cancel();
+  }
+
+  /** Joining the locks analyses further files, so a hidden view asks for nothing. */
+  #scheduleOpenLocks(): void {
+    this.#cancel();
+    if (!this.#isScanned && this.#view.visible)
+      this.#timer = setTimeout(() => void this.#showOpenLocks(), PAUSE_MS);
+  }
+
+  async #showOpenLocks(): Promise<void> {
+    const { client } = this.#server;
+    if (!client.isRunning()) return;
+    const { token } = (this.#request = new CancellationTokenSource());
+    try {
+      const locks = await client.sendRequest(OpenLocksRequest, token);
+      if (!token.isCancellationRequested) this.#show(createLockRows(locks));
+    } catch (error) {
+      if (!token.isCancellationRequested) client.error('Listing the open locks failed', error, false);
+    }
   }
 }

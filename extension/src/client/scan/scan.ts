@@ -30,7 +30,7 @@ const PAUSE_MS = 300;
 export class WorkspaceScan implements Disposable {
   readonly #server: Server;
   readonly #findings: Findings;
-  readonly #view = new LocksView();
+  readonly #view: LocksView;
   readonly #subscriptions: Disposable;
   #isActive = false;
   #timer: NodeJS.Timeout | undefined;
@@ -38,6 +38,7 @@ export class WorkspaceScan implements Disposable {
   constructor(server: Server, findings: Findings) {
     this.#server = server;
     this.#findings = findings;
+    this.#view = new LocksView(server);
     // Any name may be a folder, whose files get no events of their own.
     const watcher = workspace.createFileSystemWatcher('**/*');
     const relist = (uri?: Uri): void => {

@@ -1,6 +1,7 @@
 /** Analyses a file and describes its findings for an editor. */
 import { basename, extname, join } from 'node:path';
 import {
+  compareUrgency,
   pageOf,
   overlaps,
   type Acceptance,
@@ -91,7 +92,10 @@ export async function describeFile(
       finding: isAccepted(baseline, record, call) ? asAccepted(context, finding) : finding,
     };
   };
-  const described = summary.findings.map((record) => describe(record));
+  // Of the findings at one call, the hover and the menu start with the first.
+  const described = summary.findings
+    .toSorted((a, b) => a.range[0] - b.range[0] || compareUrgency(a, b))
+    .map((record) => describe(record));
   for (const { record, call } of isOpen ? findHelperCalls(summary, locks) : [])
     described.push(
       describe(record, { ...call, own: await project.callerRace(call, record.messageId, options) }),
@@ -131,11 +135,11 @@ const callsHelper = ({ path, locks }: FileSummary): boolean =>
 /** The calls in a file that lead to a finding in another file, unless the call has a finding of its own or a comment disables it. */
 function findHelperCalls(summary: FileSummary, locks: readonly Lock[]): { record: Finding; call: Use }[] {
   const reported = [...summary.findings, ...summary.suppressed];
-  return locks.flatMap(({ uses, findings }) =>
-    uses
+  return locks.flatMap((lock) =>
+    lock.uses
       .filter((call) => call.path === summary.path && !reported.some((record) => overlaps(record, call)))
       .flatMap((call) => {
-        const record = findMostSevere(findingsOn(call, findings));
+        const record = findMostSevere(findingsOn(call, lock));
         return record ? [{ record, call }] : [];
       }),
   );

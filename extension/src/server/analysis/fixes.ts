@@ -1,4 +1,5 @@
 /** Plans fixes on request, for the findings that the user points at. */
+import { basename } from 'node:path';
 import { FIX_LOCKS } from '../../protocol/names.js';
 import { toParams } from '../answers/diagnostics.js';
 import { explainUnparsed, offerPlanning } from '../answers/explanations.js';
@@ -66,11 +67,15 @@ function offerUnparsed({ listUnparsed, texts }: Context): Offers | null {
 function offerDisabling(
   { scope, sources }: Context,
   { record, finding }: Described,
-): Pick<Offers, 'disableFile' | 'disableLine'> {
-  if (finding.isInHelper) return {};
+): Pick<Offers, 'disableFile' | 'disableInHelper' | 'disableLine'> {
   const text = sources.textOf(record.path);
   const tool = scope.onlyListedRules ? 'eslint' : 'lockproof';
   const line = disableLine(text, record, findCommentStyle(text, record), tool);
+  // A comment at the call would hide nothing from `check`, which reports the helper.
+  if (finding.isInHelper) {
+    const place = `${basename(record.path)}:${record.line}`;
+    return line ? { disableInHelper: { place, edit: sources.toEdit(record.path, [line]) } } : {};
+  }
   const file = disableFile(text, record, tool);
   return {
     disableLine: line && sources.toEdit(record.path, [line]),

@@ -96,7 +96,7 @@ function describeLock({ scope, sources, texts }: Context, lock: Lock, shared: re
     uses: lock.uses.map((use) => ({
       ...sources.locate(use),
       role: use.role,
-      problems: findingsOn(use, findings).map(toProblem),
+      problems: findingsOn(use, lock).map(toProblem),
     })),
     otherFindings: findings
       .filter((finding) => !isPartOf(defect, finding) && !lock.uses.some((use) => overlaps(use, finding)))

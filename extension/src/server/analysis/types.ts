@@ -124,6 +124,8 @@ export interface Offers {
   readonly replay?: Replay;
   readonly disableLine?: TextDocumentEdit | null;
   readonly disableFile?: TextDocumentEdit | null;
+  /** At a call of a helper, the comment goes above the helper's line. */
+  readonly disableInHelper?: { readonly place: string; readonly edit: TextDocumentEdit };
 }
 
 /** A lock without a safe fix, or all the locks of a helper that has none. */

@@ -63,9 +63,10 @@ export function listQuickFixes(uri: string, offers: readonly MenuOffers[], clien
     const command = { command: SHOW_RACE, title, arguments: [uri, range.start, id] };
     return race && client.isExtension ? [{ title: command.title, command }] : [];
   });
-  const disables = collect(({ finding: { rule }, disableLine, disableFile }) => [
+  const disables = collect(({ finding: { rule }, disableLine, disableFile, disableInHelper: helper }) => [
     ...editActions(texts.disableLine(rule), disableLine),
     ...editActions(texts.disableFile(rule), disableFile),
+    ...(helper ? editActions(texts.disableInHelper(rule, helper.place), helper.edit) : []),
   ]);
   const rank = ({ isPreferred, edit, command }: CodeAction): number =>
     isPreferred || command?.command === FIX_LOCKS ? 0 : edit ? 1 : 2;
@@ -93,7 +94,8 @@ export function toAction(
     return { title: fix.title, command: { command, title: fix.title, arguments: [argument] } };
   }
   const texts = textsIn(client.language);
-  const { title, caveats, edits } = fix;
+  const { caveats, edits, isSafe } = fix;
+  const title = isSafe ? fix.title : texts.unsafe(fix.title);
   const short = edits.length > 1 ? texts.inFiles(title, edits.length) : title;
   const long = texts.withCaveats(short, caveats);
   const hidesCaveats = caveats.length > 0 && long.length > MAX_TITLE_LENGTH;
@@ -103,7 +105,7 @@ export function toAction(
     (isUnread && caveats.length > 0);
   return {
     title: hidesCaveats ? texts.withPreview(short) : long,
-    edit: needsPreview ? withPreview(fix, client) : { documentChanges: [...edits] },
+    edit: needsPreview ? withPreview({ ...fix, title }, client) : { documentChanges: [...edits] },
   };
 }
 
