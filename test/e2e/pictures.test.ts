@@ -76,11 +76,10 @@ describe.each(LANGUAGES)('in $locale', async ({ locale, end, drawing, title, vie
     await page.setViewportSize({ width: 1400, height: 620 });
     for (const [name, text] of Object.entries(OTHER_LOCKS)) project.write(name, text);
     await page.locator('.part.activitybar').getByRole('tab', { name: view }).click();
-    const scan = page.locator('.part.sidebar .welcome-view .monaco-button');
-    await scan.waitFor();
-    await workbench.saveArtifact(`empty-view${end}`);
-    await scan.click();
     await workbench.lockRows.first().waitFor();
+    await workbench.saveArtifact(`open-locks${end}`);
+    await page.locator('.part.sidebar').hover();
+    await page.locator('.part.sidebar .title-actions .action-label.codicon').first().click();
     await page.locator('.notification-list-item .monaco-button').first().waitFor();
     await workbench.runCommand('Notifications: Clear All Notifications');
     const parts = [page.locator('.part.activitybar'), page.locator('.part.editor')];
