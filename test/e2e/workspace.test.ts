@@ -71,7 +71,7 @@ describe('in the window of one folder', () => {
     await workbench.openFile('src/start.js');
     await page.locator('.part.activitybar').getByRole('tab', { name: 'Redis Locks' }).click();
     const sidebar = page.locator('.part.sidebar');
-    await sidebar.locator('.monaco-list-row', { hasText: 'job:lock:*' }).waitFor();
+    await sidebar.locator('.monaco-list-row', { hasText: 'order:lock:*' }).waitFor();
     await sidebar.getByText('Only the open files').waitFor();
     await workbench.saveArtifact('open-locks');
     await sidebar.hover();
