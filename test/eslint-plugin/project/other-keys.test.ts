@@ -59,6 +59,52 @@ export async function readLockInfo(name, user) {
   });
 });
 
+describe('a key that is set under a mutex, and deleted in another file', () => {
+  const project = (
+    value: string,
+    test: string,
+    before = '',
+    write = `set('desk:' + id, ${value}, 'EX', 60)`,
+  ) => ({
+    'take.js': `${START}export async function takeDesk(id, user, db, team = 'staff') {
+  const token = crypto.randomUUID();
+  if (!(await redis.set('floor:lock', token, 'EX', 9, 'NX'))) return;
+  try { ${before} await redis.${write}; }
+  finally { if (!(await redis.eval(UNLOCK, 1, 'floor:lock', token))) console.warn('lost'); }
+}`,
+    'leave.js': `${START}export async function releaseDeskLock(id, user) {
+  const stored = await redis.get('desk:' + id);
+  if (${test}) await redis.del('desk:' + id);
+}`,
+  });
+  const [RACE, RECORD] = [['compareInClient'], 'JSON.stringify({ user, since: Date.now() })'];
+  const FIELD = 'JSON.parse(stored).user === user';
+  reportsEach({
+    'its owner is compared': [project('user', 'stored === user'), RACE],
+    'its owner is a field of the request': [project('String(user.id)', 'stored === String(user.id)'), RACE],
+    'its owner is looked up': [project('await db.sessionOf(user)', 'stored === user'), RACE],
+    'its owner has a default': [project('team', 'stored === user'), RACE],
+    'its owner is a token': [project('token', 'stored === user'), RACE],
+    'its owner is followed by the time': [
+      project('`${user}|${Date.now()}`', "stored?.split('|')[0] === user"),
+      RACE,
+    ],
+    'it is set by SETEX': [project('', 'stored === user', '', "setex('desk:' + id, 60, user)"), RACE],
+    'a record is written if the database allows it': [
+      project(RECORD, FIELD, 'if (await db.isTaken(id)) return;'),
+      RACE,
+    ],
+    'a record is written if another key allows it': [
+      project(RECORD, FIELD, "if (await redis.exists('closed:' + id)) return;"),
+      RACE,
+    ],
+    'a record is always written': [project(RECORD, FIELD), []],
+    'a state is compared': [project("'done'", "stored === 'done'"), []],
+    'its age is tested': [project('Date.now()', 'Date.now() - Number(stored) > 9000'), []],
+    'its owner is not compared': [project('user', 'stored'), []],
+  });
+});
+
 describe.each(['key', 'key.toLowerCase()', 'normalize(key)'])('a cache beside a lock, both on %s', (key) => {
   const store = (release: string) => ({
     'a.js': `${START}export function createStore(prefix) {

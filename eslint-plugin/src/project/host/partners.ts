@@ -1,5 +1,12 @@
 /** Finds the files that hold the other half of a file's locks, whether or not either imports the other. */
-import { areReadAlike, listWrittenKeys, type CrossFileFacts, type WrittenKey } from 'lockproof-engine';
+import {
+  areReadAlike,
+  comparesToken,
+  isOwnerCheck,
+  listWrittenKeys,
+  type CrossFileFacts,
+  type WrittenKey,
+} from 'lockproof-engine';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../../locks/groups.js';
@@ -13,6 +20,7 @@ import { findKeyFiles, findLiteralFiles } from '../key-search/files.js';
 import type { Model, OpenFile } from '../interfaces.js';
 import { pairGroups, type FileGroup } from '../../locks/pairing.js';
 import type { Partners } from '../../workspace/settings.js';
+import { patternOfKey } from '../records/uses.js';
 
 const NEAR_CHARS = 1_000;
 
@@ -77,15 +85,22 @@ function isSelfReleased(model: Model, pattern: string, from: string): boolean {
 /** The patterns of a file's locks without an acquire that turn out to be data. Without any write, the acquire may lie outside the project. */
 export function findDataKeys(
   model: Model,
-  { path, settings }: OpenFile,
+  { path, settings, localLocks }: OpenFile,
   taken: CrossFileFacts['taken'] | undefined,
 ): Set<string> {
+  const isOwnerCompared = (pattern: string): boolean =>
+    localLocks().commands.some(
+      (one) =>
+        isAlike(patternOfKey(one), pattern) &&
+        (comparesToken(one.command) || isOwnerCheck(one.command, one.effect.key)),
+    );
   const isData = (pattern: string): boolean => {
     const writes = [path, ...findKeyFiles(model, path, pattern)]
       .filter((other) => model.files.mayContainLock(other))
       .flatMap((other) => readWrittenKeys(model, other))
       .filter((written) => isAlike(written.pattern, pattern));
-    return writes.length > 0 && writes.every((written) => written.isData);
+    if (writes.length === 0 || !writes.every((written) => written.isData)) return false;
+    return !writes.some(({ mayBeClaim }) => mayBeClaim) || !isOwnerCompared(pattern);
   };
   return new Set(
     (settings.imports ? readGroups(model, path) : [])
