@@ -5,6 +5,7 @@ import { isIgnored } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { consumerOf, isOfType } from '../syntax.js';
 import { creationKind } from './commands.js';
+import { isInGeneralWrapper } from './general-wrappers.js';
 import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from './names.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { blameSite } from './sites.js';
@@ -53,10 +54,18 @@ export function mayStandForAcquire({ context }: Trace, keyState: KeyState): bool
   );
 }
 
-/** The comment on the outermost annotated call wins, so a caller can override a shared helper. */
+/**
+ * The comment on the outermost annotated call wins, so a caller can override a shared helper. A general wrapper is no lock whatever its
+ * callers do with it, so its `not-a-lock` says nothing about their keys.
+ */
 export const annotationOf = (command: Command, { context }: Trace): 'lock' | 'not-a-lock' | undefined =>
   command.callStack
-    .flatMap((site) => (site.type === 'Program' ? [] : (context.annotationAt?.(site) ?? [])))
+    .flatMap((site) => {
+      const annotation = site.type === 'Program' ? null : context.annotationAt?.(site);
+      return !annotation || (annotation === 'not-a-lock' && isInGeneralWrapper(site, command))
+        ? []
+        : annotation;
+    })
     .at(-1);
 
 export const matchesSetting = (key: Value, setting: 'ignoreKeys' | 'lockKeys', { context }: Trace): boolean =>

@@ -45,9 +45,9 @@ export function blameSite(command: Command, key: Value, home = ''): Node {
     (hasLockWord(`${owner} ${name}`) || (knowsLock && (owner === '' || last.args.length > 1)));
   if (isHelper) return last.module.tag === home ? site : blameSite(command, key, last.module.tag);
   const isPlain = isPassThrough(name) || endsInCommand(name, command) || isStoringName(name);
-  const forwardsKey = last.args
-    .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
-    .some((arg) => arg.id === key.id || (isPlain && isSuffixOf(arg, key)));
+  const forwardsKey = listPassedValues(last).some(
+    (arg) => arg.id === key.id || (isPlain && isSuffixOf(arg, key)),
+  );
   // In `drop('job-lock', id)`, only the caller says which key is meant.
   const namesKey = last.args.some(
     (arg) =>
@@ -59,8 +59,12 @@ export function blameSite(command: Command, key: Value, home = ''): Node {
   return forwardsKey || (namesKey && !knowsLock) ? last.site : site;
 }
 
+/** The arguments of a call, with the fields of an object in its place. */
+export const listPassedValues = ({ args }: Activation): Value[] =>
+  args.flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]));
+
 /** `cacheDel(prefix, key)` for a DEL, `cacheSetNx(prefix, key)` for a SET; not `loadOrExpire(id)` for either. */
-const endsInCommand = (name: string, command: Command): boolean =>
+export const endsInCommand = (name: string, command: Command): boolean =>
   [...name.matchAll(/[A-Z]/g)].some(({ index }) => {
     const ending = name.slice(index).toLowerCase();
     const sent = commandSpec(command.name)?.kind;

@@ -8,6 +8,7 @@ import { namesOwnModule } from '../workspace/resolver.js';
 import { listFilesNaming } from './helpers/naming-files.js';
 import { findConfirmedByCallers } from './verdict/callers.js';
 import { withoutUnusedFallbacks } from './helpers/fallback-users.js';
+import { withoutGeneralWrappers } from './helpers/general-wrappers.js';
 import { isWorthExecuting } from './host/import-relevance.js';
 import { crossCheck } from './verdict/cross-check.js';
 import { describeLock } from './verdict/fragments.js';
@@ -62,12 +63,10 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
       uncheckedInSections,
     };
   });
-  const locks = tracked((): Locks =>
-    withHelperDefects(
-      file,
-      withoutUnusedFallbacks(file, host() === localHost() ? localLocks() : analyze(host(), localLocks())),
-    ),
-  );
+  const locks = tracked((): Locks => {
+    const found = host() === localHost() ? localLocks() : analyze(host(), localLocks());
+    return withHelperDefects(file, withoutGeneralWrappers(file, withoutUnusedFallbacks(file, found)));
+  });
   const file: OpenFile = {
     ...source,
     root: model.workspace.root,

@@ -1,0 +1,42 @@
+/** A general wrapper such as `setNx(key, value)` has no key of its own. If all its callers are known, their records stand for it. */
+import { blameSite } from 'lockproof-engine';
+import { commandSpec } from 'lockproof-engine/commands';
+import type { FileLock, Locks } from '../../locks/index.js';
+import { commandName } from '../../semantic/redis/commands.js';
+import { findFile, spanOf } from '../../semantic/sources.js';
+import { functionsAround } from '../../semantic/syntax/ast.js';
+import { calledAs } from '../../semantic/syntax/place.js';
+import type { Node, Span } from '../../support/types.js';
+import { attemptOr } from '../../workspace/errors.js';
+import { defineQuery } from '../cache/queries.js';
+import { modelOf } from '../cache/source-file.js';
+import type { OpenFile } from '../interfaces.js';
+import { usesOf } from './uses.js';
+
+export function withoutGeneralWrappers(file: OpenFile, locks: Locks): Locks {
+  if (file.language || !file.settings.imports) return locks;
+  const undecided = locks.undecided.filter((lock) => !isJudgedAtCallers(file, lock));
+  return undecided.length === locks.undecided.length ? locks : { ...locks, undecided };
+}
+
+function isJudgedAtCallers(file: OpenFile, { acquire }: FileLock): boolean {
+  const wrapper = acquire && functionsAround(acquire.call).find(calledAs);
+  // A wrapper that adds a namespace to its keys is known by its name.
+  if (!wrapper || (acquire.pattern !== null && !commandSpec(commandName(calledAs(wrapper) ?? ''))))
+    return false;
+  const { uses, isComplete } = usesOf(wrapper);
+  const isJudged = ({ path, range }: Span): boolean =>
+    file.project.isChecked(path) &&
+    listKeyPassers(modelOf(file), path).some((call) => call.range.join() === range.join());
+  return isComplete && uses.length > 0 && uses.every(isJudged);
+}
+
+/** The calls of a file through which a run has sent a command whose defects this file reports. Those of a lock helper are its own. */
+const listKeyPassers = defineQuery('key passers', (model, path: string): Span[] => {
+  const file = model.files.mayContainLock(path) ? model.open(path) : null;
+  const isOwn = (node: Node): boolean => findFile(node)?.path === path;
+  return attemptOr([], () => file?.localLocks().commands ?? [])
+    .filter(({ command, effect }) => isOwn(blameSite(command, effect.key)))
+    .flatMap(({ command }) => command.callStack.slice(1).filter(isOwn))
+    .map(spanOf);
+});
