@@ -1,21 +1,34 @@
-/** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
+/**
+ * The verifier's law: under each fault, the fixed program has the same keys, state, errors and calls as the old one, except that it
+ * spares the other request's lock. Only the lock's own commands are left out of the comparison.
+ */
 import { callStack, commonCall } from '../explore/call-stack.js';
 import { execute } from '../explore/execute.js';
 import type { Plan } from '../explore/plan.js';
 import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
-import { hasFresh } from '../interpreter/values.js';
+import { hasFresh, leavesOf } from '../interpreter/values.js';
 import { idOfVariables } from '../lock/stored-value.js';
 import { isPartOfAcquire } from '../lock/uses.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
-import { causes, causesOnB, keysWith, type Command, type Ttl } from '../models/redis/server.js';
+import {
+  causes,
+  causesOnB,
+  keysWith,
+  type Command,
+  type KeyState,
+  type Ttl,
+} from '../models/redis/server.js';
 import { childrenOf, type Node } from '../syntax.js';
 import { isInHandler, listOutcome, type Handler } from './handlers.js';
 
 export interface Difference {
-  /** `effects`: other results, calls or errors. `lockState`: other keys or TTLs at some step. */
-  readonly kind: 'effects' | 'lockState';
+  /**
+   * `effects`: other results, calls or errors. `lockState`: other keys or TTLs at some step. `keepsOwnKey`: after a fault, the request
+   * leaves a key with its own value, which it used to release. `refusesOwner`: it no longer gets in where the key has that value.
+   */
+  readonly kind: 'effects' | 'keepsOwnKey' | 'lockState' | 'refusesOwner';
   /** The first step that differs, in either version of the program. */
   readonly site: Node | null;
 }
@@ -59,6 +72,7 @@ export class PathComparison {
 
   findDifference(): Difference | null {
     const { before, after } = this;
+    if (this.refusesOwner()) return { kind: 'refusesOwner', site: null };
     const alone = this.observe(after, null);
     const difference = compareSteps(this.observe(before, null), alone);
     if (difference) return difference;
@@ -80,6 +94,8 @@ export class PathComparison {
           : this.skipsNeedlessRelease(was, is, fault);
       if (!isSpared) return { kind: 'effects', site: findOtherEffect(was, is) };
     }
+    const ofOwnKey = this.findKeptKey();
+    if (ofOwnKey) return ofOwnKey;
     const [first, second] = [before, after].map(runThreeRequests);
     // The later requests may take other branches in the two programs, and so write other data.
     const countLocks = ({ server }: Trace): number =>
@@ -89,16 +105,67 @@ export class PathComparison {
       : null;
   }
 
-  /** Repeats the acquire while the key has the request's own value. */
-  refusesOwner(): boolean {
-    const [wasServed, isServed] = [this.before, this.after].map((trace) => {
-      const [keyState] = trace.server.acquired;
-      if (!keyState) return false;
-      const at = (readBeforeAcquire(trace, keyState) ?? keyState.acquire).number;
-      const interleaving = { at, when: 'alreadyHeld', stores: keyState.value, isAlike: true } as const;
-      return haveSameEffects(this.observe(trace, { interleaving }), this.observe(trace, null));
-    });
-    return !!wasServed && !isServed;
+  /** The first lock of the request that is compared. */
+  private findLock(trace: Trace): KeyState | undefined {
+    const commands = this.listCommands(trace);
+    return trace.server.acquired.find(({ acquire }) => commands.includes(acquire));
+  }
+
+  /** The key holds the request's own value already, as when a job is delivered again. A value that is new each time cannot be there. */
+  private findOwnValue(trace: Trace): Fault {
+    const [old, keyState] = [this.findLock(this.before), this.findLock(trace)];
+    if (
+      !old ||
+      !keyState ||
+      leavesOf(old.value).some((part) => part.kind === 'fresh' && part.created === 'perRequest')
+    )
+      return null;
+    const at = (readBeforeAcquire(trace, keyState) ?? keyState.acquire).number;
+    return { interleaving: { at, when: 'alreadyHeld', stores: old.value, isAlike: true } };
+  }
+
+  /** Redis stores the SET, but its reply is lost, so the client reports a failure. */
+  private findLostReply(trace: Trace): Fault {
+    const keyState = this.findLock(trace);
+    if (!keyState || trace.plan.preheld) return null;
+    const { number: at } = keyState.acquire;
+    return { outage: [at, at + 1], preheld: { at, key: keyState.key } };
+  }
+
+  /** True if the old code works as usual where the key has its own value, and the fixed code does not. */
+  private refusesOwner(): boolean {
+    const isServed = (trace: Trace): boolean => {
+      const fault = this.findOwnValue(trace);
+      const [usual, again] = [null, fault].map((one) =>
+        this.observe(trace, one).filter(({ effect }) => !effect.startsWith('log ')),
+      );
+      return !!fault && !!usual && !!again && haveSameEffects(usual, again);
+    };
+    return !!this.findOwnValue(this.after) && isServed(this.before) && !isServed(this.after);
+  }
+
+  /** Under these two faults the key is the request's own, although no acquire has succeeded. So there is no other lock to spare. */
+  private findKeptKey(): Difference | null {
+    const { before, after } = this;
+    const keepsValue = this.findLock(before)?.value.id === this.findLock(after)?.value.id;
+    const play = (trace: Trace, fault: Fault): Trace | null => {
+      const acquire = this.findLock(trace)?.acquire;
+      // The later requests of a hold know the owner only as an unknown value.
+      const steps = acquire && trace.plan.steps.slice(0, stepIndexOf(trace, acquire) + 1);
+      return fault && steps ? withFault(trace, { ...fault, steps }) : null;
+    };
+    const faults = [
+      (trace: Trace) => this.findLostReply(trace),
+      (trace: Trace) => (keepsValue ? this.findOwnValue(trace) : null),
+    ];
+    for (const findFault of faults) {
+      const was = play(before, findFault(before));
+      const release = was && this.listCommands(was).find((command) => causes(command, 'delete'));
+      const is = release && play(after, findFault(after));
+      if (is && !is.stopped && is.server.keyStates.length > was.server.keyStates.length)
+        return { kind: 'keepsOwnKey', site: release.callStack.findLast(this.isChanged) ?? release.site };
+    }
+    return null;
   }
 
   /**
@@ -228,24 +295,34 @@ export class PathComparison {
       (hasRequests && !isInRequest(activation)) ||
       isGetter(activation) ||
       callStack({ activation }).some((call) => isGetter(call) && !senders.has(call));
-    return events.flatMap(({ kind, id, site, scope }, index): Step[] => {
-      // New code may log a failure, but must stay silent while all goes well and while the lock is merely busy.
-      const isPartOfFix =
-        (this.isChanged(site) || this.isCalledByFix(scope.activation)) &&
-        (kind === 'write' ||
-          kind === 'call' ||
-          (kind === 'log' && (!!fault?.outage || (!fault && own.some(isFruitless)))));
+    return events.flatMap(({ kind, id, name, site, scope }, index): Step[] => {
+      const isInReplacedCall = this.isCalledByFix(scope.activation);
+      // The kinds of edit answer for the fix's own statements. New code may log a failure, but not while all goes well or the lock is busy.
+      const isOfFix =
+        kind === 'log'
+          ? (this.isChanged(site) || isInReplacedCall) &&
+            (!!fault?.outage || (!fault && own.some(isFruitless)))
+          : (kind === 'write' || kind === 'call') && this.isChanged(site) && !isInReplacedCall;
       if (
-        isPartOfFix ||
+        isOfFix ||
         !isInHandler(scope.activation, this.handler) ||
         (kind !== 'return' && kind !== 'throw' && isInitialisation(scope.activation)) ||
         (id.startsWith('lost@') && !fault?.interleaving) ||
         own.some(({ eventIndex }) => eventIndex === index)
       )
         return [];
-      if (kind === 'log' && this.isCalledByFix(scope.activation) && !fault?.interleaving) return [];
+      if (kind === 'log' && isInReplacedCall && !fault?.interleaving) return [];
       if (kind === 'log')
         return [{ effect: `log ${wordingOf(site)}`, site, held: new Map(), isNewLog: this.isChanged(site) }];
+      // A copy of a wrapper does at other places what the original did. Any other new code in it is the fix's own.
+      if (isInReplacedCall && (kind === 'call' || kind === 'write') && !id.startsWith('lost@')) {
+        const isOfOriginal =
+          !this.isChanged(site) ||
+          this.before.events.some(
+            (old) => old.kind === kind && old.name === name && this.isCalledByFix(old.scope.activation),
+          );
+        return isOfOriginal ? [{ effect: `${kind} ${name}`, site, held: new Map() }] : [];
+      }
       const plain = id.replaceAll(REPLY, '$1');
       const effect = kind === 'call' ? plain : maskTokens(plain, tokens, kind === 'write');
       const held = heldAfter(own.filter(({ eventIndex }) => eventIndex < index));

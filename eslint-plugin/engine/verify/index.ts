@@ -11,7 +11,7 @@ import { commandsWith, hasEffect } from '../lock/uses.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains, type Node } from '../syntax.js';
 import { followToken, sharesToken, type Arrival, type TokenRoute } from './arrival.js';
-import { countHeld, PathComparison, type Difference } from './compare.js';
+import { countHeld, type Difference } from './compare.js';
 import { findDifferences, findSharedDelete } from './differences.js';
 import { FixedRuns } from './fixed-runs.js';
 import {
@@ -26,7 +26,6 @@ import {
   type Objection,
 } from './obligations.js';
 import { findNewOutput, followPrecaution, type Output } from './output.js';
-import { pinBranches } from './replay.js';
 
 /** What the runs of a fixed program say about the fixed lock. */
 export interface FixJudgement {
@@ -169,13 +168,6 @@ export class FixVerifier extends FixedRuns {
 
   followPrecaution(call: Node): Output {
     return followPrecaution(call, this);
-  }
-
-  /** True if an owner that acquires again was served as usual before the fix, and no longer is. */
-  refusesOwner({ baselineTrace }: Finding): boolean {
-    const before = pinBranches(baselineTrace);
-    const after = this.replay(before);
-    return !!after && new PathComparison(before, after, null, this.fixed.isChanged).refusesOwner();
   }
 
   /** The findings that the changed code gets and did not have, apart from the advice that most right locks get. */

@@ -55,6 +55,14 @@ export const CHANGES = {
     zh: '比较的是整个值：如果持有者同时更新了这个值，命令将不会生效',
   },
   holdsLonger: { en: 'The lock is now held until the work ends', zh: '锁会一直持有到工作结束' },
+  keepsOwnKey: {
+    en: "If the key has the request's value although its SET was refused or timed out, this release no longer frees it",
+    zh: '如果请求的 SET 被拒绝或超时，而键里存的却是它的值，这次释放将不再删除该键',
+  },
+  refusesOwner: {
+    en: 'A request that finds its own value in the key is now refused',
+    zh: '请求即使发现键里存的是自己的值，现在也会被拒绝',
+  },
   keepsFallback: {
     en: 'This call passes no token, so the helper keeps its old command for it',
     zh: '这次调用没有传入令牌，因此辅助函数为它保留了原来的命令',

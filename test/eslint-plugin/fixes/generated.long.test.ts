@@ -90,7 +90,8 @@ test.each<Partial<Traits>>([
   { layout: 'release helper, acquire in try', isSplit: true, wrapping: 'service' },
 ])('a check that also stops refused requests still records a lost lease: %j', async (parts) => {
   const chosen: Traits = { ...plain, release: 'get, del', reader: 'progress', ...parts };
-  const { left } = await fixAndRun(chosen, { apply: 'unsafe' });
+  // The copy of a wrapper logs by itself, so a flag has to take the place of the check.
+  const { left } = await fixAndRun(chosen, { apply: chosen.wrapping === 'none' ? 'safe' : 'unsafe' });
   expect(left).toEqual([]);
 });
 

@@ -1,6 +1,7 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
+import type { Finding, FixJudgement, FixVerifier } from 'lockproof-engine';
 import { markRead } from 'lockproof-engine/reads';
-import { openCallers } from '../../project/helpers/token-callers.js';
+import { lifetimeOf, openCallers } from '../../project/helpers/token-callers.js';
 import type { OpenFile } from '../../project/interfaces.js';
 import { spanOf } from '../../semantic/sources.js';
 import { statementOf } from '../../semantic/syntax/statements.js';
@@ -22,7 +23,7 @@ import { Obstacle, type Caveat, type Draft, type DraftEdit } from './draft.js';
 import { footprintOf } from './footprint.js';
 import { doubtPremises, expects } from './kinds.js';
 import { declineIfRefuted, verifyOtherLocks } from './obligations.js';
-import { assertOwnerIsLetIn, findAddedFinding, isOfPrecaution, verifyArrivals } from './outcome.js';
+import { findAddedFinding, isOfPrecaution, verifyArrivals } from './outcome.js';
 import { verifyOutput, verifyOutputOfCallers } from './output.js';
 import { withTestUpdates } from './test-updates.js';
 import { assertTokenIsObtainable } from './token-source.js';
@@ -40,7 +41,7 @@ export interface Assessment {
   readonly fix: Rewrite;
   /** True if the fix is safe, or would be but for a finding that it uncovers. No other unsafe fix does better then. */
   readonly isFaithful: boolean;
-  /** True if nothing but a premise keeps the fix from being safe. */
+  /** True if nothing but a premise, or a flag in front of the release, keeps the fix from being safe. */
   readonly isVerified: boolean;
 }
 
@@ -63,10 +64,12 @@ export function assessDraft(
     if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (concerned.some(({ settings }) => settings.fixes === 'suggest-only'))
     caveats.push({ change: 'suggestOnly' });
-  if (request.lock && request.lock.confidence !== 'confirmed' && !expects(draft, 'narrows'))
-    caveats.push({ change: 'unconfirmed' });
+  const isUnconfirmed = [request.lock, draft.moved?.lock].some(
+    (lock) => lock && lock.confidence !== 'confirmed',
+  );
+  if (isUnconfirmed && !expects(draft, 'narrows')) caveats.push({ change: 'unconfirmed' });
   const isFaithful = caveats.every(({ change }) => change === 'addsFinding');
-  const isVerified = caveats.length === 0;
+  const isVerified = caveats.every(({ change }) => change === 'keepsOwnKey');
   const doubts = doubtPremises({ draft, lock: draft.moved?.lock ?? request.lock, caveats });
   caveats.push(...doubts.filter((one) => !caveats.includes(one)));
   const describe = (caveat: Caveat): Text => withLocation(describeChange(caveat), file, caveat.at);
@@ -154,10 +157,35 @@ function verifyCallers(
   }
 }
 
-/** Runs the fixed program. A moved request is judged in place of the finding, which other requests may keep. */
+/** What the runs say about the fixed lock, and the files of its callers that were run for that. */
+interface Verdict {
+  readonly judgement: FixJudgement;
+  readonly callers: readonly OpenFile[];
+}
+
+/** Without a finding, as for the first of several steps, only new output is looked for. */
+function judgeLock(
+  request: FixRequest,
+  draft: Draft,
+  own: FixVerifier,
+  run: { verifiers: Verifiers; files: FileChange[] },
+): Verdict | null {
+  const { file, finding, lock } = request;
+  // Other requests may keep the finding, so the one that moves is judged in its place.
+  if (draft.moved) return { judgement: declineIfRefuted(own.judgeMove()), callers: [] };
+  if (!finding) return null;
+  const keepsToken =
+    expects(draft, 'keepsToken') || !!draft.caveats?.some(({ change }) => change === 'idOfInstance');
+  const isExcused = (one: Finding): boolean => isOfPrecaution(one, request);
+  const judgement = declineIfRefuted(own.judgeFix(finding, { mayRevealToken: keepsToken, isExcused }));
+  const callers = !keepsToken && lock ? openCallers(file, lock, run.files) : [];
+  if (!keepsToken) verifyCallers(request, run.verifiers, callers, own.reportsToken(finding));
+  return { judgement, callers };
+}
+
+/** Runs the fixed program. */
 function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
-  const [{ finding }, { moved }] = [request, draft];
-  const subject = moved ?? request;
+  const subject = draft.moved ?? request;
   const files = applyDraft(request.file, draft);
   const verifiers = verifiersFor(subject.file, draft, files);
   const [own] = verifiers.changed;
@@ -166,49 +194,47 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
   if (fault) throw fault;
   const listNewOutput = (): Caveat[] =>
     request.file.language || draft.caveats?.length ? [] : verifyOutput(subject, draft, verifiers);
-  if (!moved && !finding) return listNewOutput();
-
-  const admitsSharedId = !!draft.caveats?.some(({ change }) => change === 'idOfInstance');
-  const [narrows, keepsToken] = [expects(draft, 'narrows'), expects(draft, 'keepsToken') || admitsSharedId];
-  const isOfFinding = !moved && !!finding;
-  const judgement = isOfFinding
-    ? own.judgeFix(finding, { mayRevealToken: keepsToken, isExcused: (one) => isOfPrecaution(one, request) })
-    : own.judgeMove();
-  declineIfRefuted(judgement.refuted);
-  const mayChangeToken = isOfFinding && !keepsToken;
-  const callers = mayChangeToken && request.lock ? openCallers(request.file, request.lock, files) : [];
-  if (mayChangeToken) verifyCallers(request, verifiers, callers, own.reportsToken(finding));
+  const verdict = judgeLock(request, draft, own, { verifiers, files });
+  if (!verdict) return listNewOutput();
   // An atomic check leaves other gaps as they were. But a request that has its token may compare another value, and still race.
   const isOfCheck = ({ at }: Caveat): boolean =>
     !!request.lock?.token.isUnique && !!at && overlaps(at, spanOf(statementOf(request.node) ?? request.node));
+  const undecided = findUndecidedRest(subject, files, verdict.judgement);
   const caveats: Caveat[] = [
-    ...(moved && moved.lock.confidence !== 'confirmed' ? [{ change: 'unconfirmed' as const }] : []),
-    ...findUndecidedRest(subject, files, judgement).filter((rest) => !narrows || isOfCheck(rest)),
-    ...(narrows ? [] : verifyOtherLocks(subject, draft, verifiers, files)),
-    ...(expects(draft, 'differs') ? [] : compareBehaviour(subject.file, draft, verifiers)),
+    ...(expects(draft, 'narrows')
+      ? undecided.filter(isOfCheck)
+      : [...undecided, ...verifyOtherLocks(subject, draft, verifiers, files)]),
+    ...(expects(draft, 'differs') ? [] : compareBehaviour(subject, draft, verifiers)),
   ];
   if (request.file.language)
     return caveats.length > 0 ? caveats : verifyOutputOfCallers(request.file, verifiers);
 
-  if (!moved) assertOwnerIsLetIn(request, own);
   caveats.push(...verifyArrivals(subject, draft, verifiers));
   assertTokenIsObtainable(subject, draft, verifiers);
   if (caveats.length === 0) caveats.push(...listNewOutput());
   if (caveats.length > 0 || draft.caveats?.length) return caveats;
-  return findAddedFinding(subject, [...verifiers.changed, ...callers.map(verifiers.forCaller)]);
+  return findAddedFinding(subject, [...verifiers.changed, ...verdict.callers.map(verifiers.forCaller)]);
 }
 
-function compareBehaviour(file: OpenFile, draft: Draft, verifiers: Verifiers): Caveat[] {
+function compareBehaviour(
+  { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
+  draft: Draft,
+  verifiers: Verifiers,
+): Caveat[] {
   const [shared] = verifiers.changed.flatMap((verifier) => verifier.findSharedDelete() ?? []);
   if (shared && !file.language) throw new Obstacle('severalKeys', spanOf(shared));
   const differences = verifiers.changed.flatMap((verifier) => verifier.findDifferences());
+  const find = (wanted: string) => differences.find(({ kind }) => kind === wanted);
+  // The owner of a hold or a leadership is meant to acquire again while it has the key.
+  if (find('refusesOwner') && lock && !file.language && (lock.isKept || lifetimeOf(file, lock) !== 'section'))
+    throw new Obstacle('refusesOwner');
   // A draft with a caveat means to change behaviour, but none may leave the lock in another state unannounced.
   const changesState = draft.caveats?.some(({ change }) => CHANGES_LOCK_STATE.has(change));
-  const difference = differences.find(({ kind }) => kind === 'lockState') ?? differences[0];
+  const difference = find('lockState') ?? differences[0];
   if (!difference || changesState) return [];
   const at = spanBeforeFix(difference.site);
   if (difference.kind === 'lockState') throw new Obstacle('lockState', at);
-  return [{ change: 'behaviour', at }];
+  return [{ change: difference.kind === 'effects' ? 'behaviour' : difference.kind, at }];
 }
 
 const CHANGES_LOCK_STATE = new Set<Caveat['change']>([

@@ -21,8 +21,10 @@ import { spanBeforeFix, type Verifiers } from './verify.js';
 import { listUserFiles } from '../../project/helpers/uses.js';
 import { functionsAround } from '../../semantic/syntax/ast.js';
 
-export function declineIfRefuted(refuted: FixJudgement['refuted']): void {
+export function declineIfRefuted(judgement: FixJudgement): FixJudgement {
+  const { refuted } = judgement;
   if (refuted) throw describeRefutation(refuted.defect, spanBeforeFix(refuted.site));
+  return judgement;
 }
 
 function describeRefutation(defect: Defect, at: Span | null): Obstacle {

@@ -1,4 +1,4 @@
-/** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
+/** Judges a fix by where it ends: its token arrives, and it leaves no new finding behind. */
 import { areReadAlike, isRollback, type Finding, type FixVerifier } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import { chainOf, withCallers, type Route, type Site } from '../../project/description/sites/index.js';
@@ -66,13 +66,6 @@ function findExportedRollback({ acquires, site }: Route, file: OpenFile): Functi
     .find(isExported);
 }
 
-/** The owner of a hold or a leadership may acquire again while it has the key. */
-export function assertOwnerIsLetIn({ file, lock, finding, node }: FixRequest, verifier: FixVerifier): void {
-  if (!finding || !lock) return;
-  const outlivesRequest = lock.isKept || lifetimeOf(file, lock) !== 'section';
-  if (outlivesRequest && verifier.refusesOwner(finding)) decline('refusesOwner', node);
-}
-
 /** The call that a release of the fixed program stands for. It may have taken the place of that call's check. */
 function findOldRelease(release: Node, file: OpenFile, lock: FileLock): Node | undefined {
   const span = spanBeforeFix(release);
@@ -95,20 +88,23 @@ export function isOfPrecaution(
 
 /** A new finding fails a check that has passed with a baseline. One does not count if the next safe fix removes it. */
 export function findAddedFinding(
-  { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
+  { file, lock, singleFile }: Pick<FixRequest, 'file' | 'lock' | 'singleFile'>,
   verifiers: readonly FixVerifier[],
 ): Caveat[] {
   const mayWarn = (site: Node): boolean => {
     const old = lock && findOldRelease(site, file, lock);
     const inHolders = old && catchObstacle(() => warnInHolders(old, file, lock));
-    if (inHolders) return isDraft(inHolders);
+    if (inHolders)
+      return (
+        isDraft(inHolders) && (!singleFile || new Set(inHolders.edits.map(({ path }) => path)).size === 1)
+      );
     const offset = Math.ceil(site.range[0]);
     // The lock does not list a script that only runs once it gets a token.
     const commands = spanBeforeFix(site)?.path === file.path ? file.facts().commands : [];
     const script = commands.find(({ call, op }) => op === 'script' && call.range[0] === offset);
     const release = script
       ? { call: script.call, command: script, keyNode: null }
-      : lock?.releases.findLast(({ call }) => call.range[0] <= offset);
+      : lock?.releases.findLast(({ call }) => call === old || call.range[0] <= offset);
     return !!release && !!unlessDeclined(() => warnWhenLost(release, lock?.acquire ?? null));
   };
   // The rule does not report a reply that is tested.

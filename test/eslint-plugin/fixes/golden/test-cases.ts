@@ -51,9 +51,13 @@ const listOpenGaps = ({ locks }: Fixed): string[] =>
       gaps.filter(({ path }) => isScript(path)).map(({ kind, line }) => `${kind} on line ${line}`),
     );
 
-/** Such a fix changes no value, so it is right even if the rest of the lock cannot be followed. */
+/** Such a fix changes no value, nor does a log after it, so it is right even if the rest of the lock cannot be followed. */
 const onlyMakesChecksAtomic = ({ applied }: Fixed): boolean =>
-  applied.every(({ messageId, fix }) => messageId.startsWith('compare') && fix.id.endsWith('ByToken'));
+  applied.every(
+    ({ messageId, fix }, index) =>
+      (messageId.startsWith('compare') && fix.id.endsWith('ByToken')) ||
+      (index > 0 && fix.id === 'warnWhenLost'),
+  );
 
 export function testGoldenCases(part: 1 | 2 | 3 | 4): void {
   const changed = new Map<string, Versions>();

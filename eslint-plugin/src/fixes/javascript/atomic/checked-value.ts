@@ -75,10 +75,12 @@ export interface CheckedValue {
   readonly helperCall?: CallExpression;
   /** The site of the command, if a request that was refused the lock has to skip it. */
   readonly skippedIfRefused?: Site;
+  readonly needsNoFlag?: true;
 }
 
 /** Best first. Each returns null or declines if it does not apply, and may add the declaration of its value to the plan. */
 export const CHECKED_VALUES: readonly ((check: Check, plan: TokenPlan) => CheckedValue | null)[] = [
+  mergeOwnerInSilence,
   mergeOwnerOfHolder,
   mergeOwner,
   nameItem,
@@ -108,6 +110,12 @@ function mergeOwnerOfHolder(check: Check): CheckedValue | null {
   const merged = guard && !handlesLoss(guard.branch, guard.test.isPositive) ? mergeOwner(check) : null;
   const site = merged && check.findRefusedSite();
   return site && { ...merged, skippedIfRefused: site };
+}
+
+/** The same without a flag, because a request may own the key although its SET was refused or has failed. */
+function mergeOwnerInSilence(check: Check): CheckedValue | null {
+  const merged = mergeOwnerOfHolder(check);
+  return merged && { ...merged, needsNoFlag: true };
 }
 
 /**

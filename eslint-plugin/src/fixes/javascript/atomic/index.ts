@@ -154,7 +154,7 @@ const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaS
 
 function writeCheckFix(
   { use, read, uses, acquires }: Check,
-  { token, source, helperCall, skippedIfRefused }: CheckedValue,
+  { token, source, helperCall, ...ifRefused }: CheckedValue,
   plan: TokenPlan,
   keepsRedisErrors: boolean,
 ): Draft {
@@ -178,7 +178,7 @@ function writeCheckFix(
     keepsRedisErrors: keepsRedisErrors || source === 'merged',
     needsScript: source === 'parsedReply',
     read: helperCall ?? read.call,
-    skippedIfRefused,
+    ...ifRefused,
   });
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',

@@ -200,7 +200,12 @@ function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisError
   // The client has turned a number or an ObjectId into text, and the script gets the same.
   const token = stringRef(isText ? name : `String(${name})`);
   const takesFreeKey = !!use.command.value && !use.command.options.xx;
-  const edits = makeAtomic(plan, use, token, { all: lock.all, keepsRedisErrors, takesFreeKey });
+  const edits = makeAtomic(plan, use, token, {
+    all: lock.all,
+    keepsRedisErrors,
+    needsNoFlag: keepsRedisErrors,
+    takesFreeKey,
+  });
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
     ...plan.finish(edits),

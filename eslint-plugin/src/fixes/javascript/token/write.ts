@@ -23,7 +23,12 @@ export function writePlan(
   const commands = sites.flatMap((site) => {
     const context = request
       ? contextInSharedHelper(site, plan)
-      : { all, keepsRedisErrors, isPrecaution: listPrecautions(site, lock).length > 0 };
+      : {
+          all,
+          keepsRedisErrors,
+          needsNoFlag: keepsRedisErrors,
+          isPrecaution: listPrecautions(site, lock).length > 0,
+        };
     return writeUse(plan, site.use, sites, context);
   });
   const draft = plan.finish([...commands, ...tag('support', removeSlot(plan.removed, commands))]);

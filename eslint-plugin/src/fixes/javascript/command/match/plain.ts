@@ -17,7 +17,13 @@ import { stringLiteral } from '../../text/edits.js';
 import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
 import { stringRef, unquotedTextOf, type TokenRef } from '../token-ref.js';
-import { matchHeldFlagAt, matchRefusedCallers, type HeldFlag, type RefusedCaller } from './held.js';
+import {
+  isReachedIfRefused,
+  matchHeldFlagAt,
+  matchRefusedCallers,
+  type HeldFlag,
+  type RefusedCaller,
+} from './held.js';
 import { checkImplementations } from './implementations.js';
 import { matchCallback, type ScriptInPlace } from './in-place.js';
 import { findArgumentEffect } from './only-releases.js';
@@ -45,6 +51,8 @@ export interface LockContext {
   readonly read?: CallExpression;
   /** The command's site if `all` is empty, and a request that was refused has to skip the command. */
   readonly skippedIfRefused?: Site | undefined;
+  /** True lets a refused request send the release too, in silence. The fix of the next finding logs a loss for the holder alone. */
+  readonly needsNoFlag?: boolean;
   /** The functions whose parameters or result change. */
   readonly signatures?: readonly Span[];
   /** Set for the command within the copy of a wrapper, whose callers are among those of the original. */
@@ -91,11 +99,16 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   // Elsewhere, a release can leave a lost lease to the copy of a wrapper, which logs it.
   const needsOutcome = role === 'renew' || (!guard && !!context.read);
   const leader = use.isOfLeader && !guard ? site : undefined;
-  const servesNonHolders = !!context.isPrecaution || (!!leader && !isSentOnlyByLeader(leader, context.all));
+  const reached = site ?? context.skippedIfRefused;
+  // The copy of a wrapper logs a loss by itself.
+  const maySilence = !!context.needsNoFlag && role === 'release' && use.wrappers.length === 0;
+  const isSilent = maySilence && !!reached && isReachedIfRefused(reached);
+  const servesNonHolders =
+    isSilent || !!context.isPrecaution || (!!leader && !isSentOnlyByLeader(leader, context.all));
   const sender =
     matchWrapperSender(use, site, token, needsOutcome) ??
     matchSender(use, token, { ...context, throws, servesNonHolders });
-  const skippable = site ?? context.skippedIfRefused;
+  const skippable = isSilent ? undefined : reached;
   const held = skippable ? matchHeldFlagAt(skippable) : null;
   const skipped =
     skippable && (!!held || sender.requires.includes(unquotedTextOf(token))) && findArgumentEffect(skippable);
