@@ -28,6 +28,25 @@ const PROJECT_PARTS = [
   'records',
 ];
 
+/** The folders of `src/fixes/javascript/`, in the same order. The files beside them may import any. */
+const FIXER_PARTS = [
+  'half',
+  'renewal',
+  'local',
+  'owner',
+  'atomic',
+  'token',
+  'ordering',
+  'tests',
+  'command',
+  'wrapper',
+  'clean-up',
+  'text',
+  'import',
+];
+
+const FIXER = '^eslint-plugin/src/fixes/javascript/';
+const inFixerParts = (names) => `${FIXER}(${names.join('|')})/`;
 const inProjectParts = (names) => `^eslint-plugin/src/project/(${names.join('|')})(/|[.]ts$)`;
 const inFolders = (names) => `^eslint-plugin/src/(${names.join('|')})/`;
 
@@ -55,6 +74,18 @@ module.exports = {
       name: 'file-is-in-no-project-part',
       severity: 'error',
       from: { path: inFolders(['project']), pathNot: inProjectParts(PROJECT_PARTS) },
+      to: {},
+    },
+    ...FIXER_PARTS.map((part, index) => ({
+      name: `fixer-${part}-imports-higher-part`,
+      severity: 'error',
+      from: { path: inFixerParts([part]) },
+      to: { path: FIXER, pathNot: inFixerParts(FIXER_PARTS.slice(index)) },
+    })),
+    {
+      name: 'folder-is-no-fixer-part',
+      severity: 'error',
+      from: { path: `${FIXER}[^/]+/`, pathNot: inFixerParts(FIXER_PARTS) },
       to: {},
     },
     {

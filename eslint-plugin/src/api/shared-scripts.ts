@@ -5,7 +5,7 @@
 import { extname } from 'node:path';
 import { isClientPackage } from 'lockproof-engine/clients';
 import { isDirective, specifierOf, syntaxOf } from '../fixes/javascript/import/syntax.js';
-import { followImports } from '../fixes/javascript/tests/test-files.js';
+import { followImports } from '../project/description/tests/test-files.js';
 import { asCode, prepend, removeStatement } from '../fixes/javascript/text/edits.js';
 import { exportFromCommonJs, importConstant } from '../fixes/javascript/text/move-constant.js';
 import { Names } from '../fixes/javascript/text/names.js';

@@ -1,4 +1,5 @@
 /** The edits that move a split lock to the runtime, for `plugin.partsBehind` and the deprecated `over-files` entry. */
+import { RUNTIME } from '../workspace/manifests.js';
 import type { LockCall, FileLock } from '../locks/index.js';
 import type { OpenFile } from '../project/interfaces.js';
 import type { LockParts } from '../locks/outline-steps.js';
@@ -9,7 +10,6 @@ import { isTypeScript, textOf } from '../semantic/sources.js';
 import { isScript } from '../workspace/languages.js';
 import { ensureImport } from './javascript/import/index.js';
 import { identifyClient } from './javascript/command/client.js';
-import { RUNTIME } from './manifest.js';
 import { ttlOf } from './javascript/command/operands.js';
 
 /** Null unless one function acquires the lock, others delete it unchecked, and it has no further uses. */

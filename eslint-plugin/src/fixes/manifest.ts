@@ -2,11 +2,10 @@
 import type { SourceFile } from '../semantic/sources.js';
 import { join, realPath } from '../workspace/files.js';
 import { isObject, type JsonFile } from '../workspace/json.js';
-import { manifestsAbove } from '../workspace/manifests.js';
+import { manifestsAbove, RUNTIME } from '../workspace/manifests.js';
 import { dependsOn } from '../workspace/packages.js';
 import { matching } from '../workspace/text-facts.js';
 
-export const RUNTIME = 'lockproof';
 /** The oldest major version in the runtime's `engines`. */
 const MIN_NODE_MAJOR = 20;
 

@@ -26,3 +26,6 @@ export function isPublished(path: string): boolean {
     ['exports', 'types', 'typings', 'files', 'publishConfig'].some((field) => field in json)
   );
 }
+
+/** The name of the runtime's package. */
+export const RUNTIME = 'lockproof';

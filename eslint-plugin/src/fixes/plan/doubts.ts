@@ -62,6 +62,10 @@ export const PREMISE_DOUBTS = {
     en: 'A leader that has lost its lock now clears `{{name}}`, so this code may be skipped or run twice',
     zh: '失去锁的主节点现在会清除 `{{name}}`，这段代码因此可能被跳过或执行两次',
   },
+  unknownTarget: {
+    en: 'An unknown object from here may provide `{{name}}`, which then has to take the token too',
+    zh: '`{{name}}` 也可能由这里的未知对象提供；那样它也必须接收令牌',
+  },
   wrapperDoesMore: {
     en: '`{{name}}` does more than send its command',
     zh: '`{{name}}` 不只是发送它的命令',

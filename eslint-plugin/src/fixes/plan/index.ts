@@ -86,8 +86,8 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     if (result instanceof Obstacle) refusalsByRank[rankRefusal(strategy, result)] ??= result;
     else if (!result || !isDraft(draft)) continue;
     else if (result.fix.kind === 'safe') return { fix: result.fix, draft };
-    // A later draft that narrows the same command would keep a check that hides the loss.
-    else if (result.isVerified && expects(draft, 'narrows'))
+    // A later draft would only narrow the command, and keep a check that hides the loss, or a token that requests share.
+    else if (result.isVerified && (expects(draft, 'narrows') || (result.isFaithful && draft.tokenRoutes)))
       return hasFaithful && unsafe ? unsafe : { fix: result.fix, draft };
     else if (!hasFaithful && (result.isFaithful || !unsafe || isPreferred(request, draft, unsafe.draft))) {
       unsafe = { fix: result.fix, draft };

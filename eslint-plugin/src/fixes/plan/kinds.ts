@@ -3,7 +3,11 @@
  * `never`. The verifier is the second check: it can only refute, and shares the blind spots of the analysis.
  */
 import type { FileLock } from '../../locks/index.js';
-import { listDecorators, listOtherImplementations } from '../../project/description/premises/dispatch.js';
+import {
+  listDecorators,
+  listOtherImplementations,
+  listUnknownTargets,
+} from '../../project/description/premises/dispatch.js';
 import { listDuties } from '../../project/description/premises/handlers.js';
 import type { Objection } from '../../project/description/premises/objection.js';
 import { listUsesOfLikeKeys } from '../../project/description/premises/other-keys.js';
@@ -12,6 +16,7 @@ import {
   listImplementers,
   listLayers,
   listLookAlike,
+  listNamesakesOfCopy,
   listOtherEffects,
 } from '../../project/description/premises/wrappers.js';
 import { findOtherDeclaration } from '../../project/description/premises/dependents.js';
@@ -134,6 +139,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
     premises: {
       'Each call has one target.': [
         noted('unresolvedCall'),
+        doubt('unknownTarget', ({ sites }) => sites.flatMap(({ call }) => listUnknownTargets(call))),
         doubt('otherTarget', ({ sites }) =>
           sites.flatMap(({ call, inner }) => listOtherImplementations(call, inner?.helper?.fn)),
         ),
@@ -155,6 +161,9 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
         noted('unknownWrapper'),
         doubt('otherTarget', ({ use }) =>
           listLayers(use).flatMap(({ call, fn }) => listOtherImplementations(call, fn)),
+        ),
+        doubt('otherTarget', ({ use, gaining }) =>
+          gaining.length > 0 ? listLayers(use).flatMap(listNamesakesOfCopy) : [],
         ),
         doubt('decorated', ({ use }) => listLayers(use).flatMap(({ fn }) => listDecorators(fn))),
       ],

@@ -5,6 +5,7 @@
  *     await redis.expire(key, ttl);
  */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
+import { findAwaitingStatement } from '../../project/description/uses/check-branches.js';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import { testsOf } from '../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../semantic/sources.js';
@@ -19,7 +20,6 @@ import { lacksNx } from './summary.js';
 import { copyOf, HOLE, isInScopeAt, replace, rewrite } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
-import { findAwaitingStatement } from '../javascript/command/match/reply.js';
 
 /** The statements by which the user's own check leaves when it finds the key, if they can be written again at the acquire. */
 function quoteRefusal(checks: readonly Read[], acquire: Node): string[] | null {

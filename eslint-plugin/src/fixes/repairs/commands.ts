@@ -7,7 +7,7 @@ import { idOfLocation } from '../../project/verdict/fragments.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import { overlaps } from '../../support/spans.js';
 import { isScript } from '../../workspace/languages.js';
-import { findOwnerSwitch } from '../javascript/atomic/owner-switch.js';
+import { findOwnerSwitch } from '../../project/description/sites/owner-switch.js';
 import { rewriteAcquire } from './acquire.js';
 import { writeGuard } from './guard.js';
 import {

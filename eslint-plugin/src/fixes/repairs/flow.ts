@@ -1,5 +1,7 @@
 /** The repairs of the code around a lock's commands: where the work stops, and where the release stands. */
 import { alwaysExits, ancestorsInFunction, contains, isJump, isLoop } from 'lockproof-engine/syntax';
+import { RUNTIME } from '../../workspace/manifests.js';
+import { findAwaitingStatement } from '../../project/description/uses/check-branches.js';
 import type { Finding } from '../../project/records/index.js';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import { replyNode } from '../../semantic/redis/commands.js';
@@ -8,7 +10,6 @@ import { nodesIn } from '../../semantic/sources.js';
 import { firstCommonStatement, statementOf } from '../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
-import { RUNTIME } from '../manifest.js';
 import { EXAMPLES } from './examples.js';
 import { writeStop } from './guard.js';
 import { listReads } from './readers.js';
@@ -18,8 +19,7 @@ import { giveUp, sentences, writeDisableComment, type Change } from './step.js';
 import { block, copyOf, HOLE, homeOf, insert, isInScopeAt } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
-import { findAwaitingStatement } from '../javascript/command/match/reply.js';
-import { listTriesAround } from '../javascript/command/unhandled.js';
+import { listTriesAround } from '../../project/description/errors.js';
 
 const THROW_BUSY = "throw new Error('The lock is busy');";
 const THROW_LOST = "throw new Error('The lock was lost');";

@@ -5,6 +5,8 @@
  */
 import { hasBooleanFlags, type ClientLibrary } from 'lockproof-engine/clients';
 import { commandSpec } from 'lockproof-engine/commands';
+import { RUNTIME } from '../../workspace/manifests.js';
+import { findAwaitingStatement } from '../../project/description/uses/check-branches.js';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import { replyNode } from '../../semantic/redis/commands.js';
 import { isReplyTested } from '../../semantic/flow/replies.js';
@@ -14,7 +16,7 @@ import { statementsAfter } from '../../semantic/syntax/statements.js';
 import type { Node } from '../../support/types.js';
 import { installedMajor } from '../../workspace/packages.js';
 import { writeCall } from '../javascript/text/edits.js';
-import { isRuntimeInProduction, RUNTIME, supportsRuntime } from '../manifest.js';
+import { isRuntimeInProduction, supportsRuntime } from '../manifest.js';
 import type { Owner } from './owner.js';
 import { checkReply, findCallback, keepCallback, writeIf, type Check } from './replace-command.js';
 import { asWord, findChannel, inMilliseconds, unitOf, type Channel, type Site } from './sites.js';
@@ -22,7 +24,6 @@ import { giveUp, sentences, type Change, type Subject } from './step.js';
 import { copyOf, HOLE, indent, quoteAt, replace, replaceStatement } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
-import { findAwaitingStatement } from '../javascript/command/match/reply.js';
 
 /** A release or a renewal, with what its new code depends on. */
 interface Guard extends Site, Check {

@@ -1,5 +1,6 @@
 /** Puts a new command in the place of an old one, so that the code around it keeps working. */
 import { isFunction } from 'lockproof-engine/syntax';
+import { findAwaitingStatement } from '../../project/description/uses/check-branches.js';
 import { isDropped } from '../../semantic/flow/reply-uses.js';
 import { isTypeScript, textOf } from '../../semantic/sources.js';
 import { isCallback } from '../../semantic/syntax/ast.js';
@@ -7,7 +8,6 @@ import type { CallExpression, Node } from '../../support/types.js';
 import { giveUp, type Change } from './step.js';
 import { block, changeRange, copyOf, indent, replace, replaceStatement, rewriteRange } from './syntax.js';
 import type { StepWriter } from './writer.js';
-import { findAwaitingStatement } from '../javascript/command/match/reply.js';
 
 export function findCallback({ arguments: args }: CallExpression): Node | null {
   const last = args.at(-1);

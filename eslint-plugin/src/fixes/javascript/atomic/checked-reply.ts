@@ -1,6 +1,7 @@
 /** Finds where the reply of a check's GET arrives: in a variable, in the parameter of a callback, or in a list of replies. */
 import { dialectOf } from 'lockproof-engine/clients';
-import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
+import { contains, isFunction, isLoop } from 'lockproof-engine/syntax';
+import { listPathIn } from '../ordering/work.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import {
   calledOn,
@@ -125,10 +126,6 @@ function isNarrowedByChain(place: Node, get: CallExpression): boolean {
       accesses.some((access) => contains(chain, access) && access.range[0] === chain.range[0]),
     );
 }
-
-/** A node and those of its ancestors that lie below `root`. */
-export const listPathIn = (root: Node, node: Node): Node[] =>
-  [node, ...ancestorsOf(node)].filter((one) => one !== root && contains(root, one));
 
 /** True if the statement always evaluates the expression, once, and has no effect before that. */
 export const mayMoveAhead = (expression: Node, statement: Node): boolean =>

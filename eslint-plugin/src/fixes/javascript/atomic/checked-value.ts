@@ -40,7 +40,7 @@ import type { CallExpression, FunctionNode, Node } from '../../../support/types.
 import { decline } from '../../plan/draft.js';
 import { channelOf, channelOfClient } from '../command/channel.js';
 import { mayConvertText, repliesWithText } from '../command/custom-client.js';
-import { listOtherTargets } from '../command/match/implementations.js';
+import { listOtherTargets } from '../wrapper/implementations.js';
 import { asStored, hasTextValue, isRecord, quoteOwner } from '../command/stored-value.js';
 import { existingRef, stringRef, type TokenRef } from '../command/token-ref.js';
 import type { TokenPlan } from '../token/plan.js';

@@ -42,7 +42,7 @@ import {
 } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
 import { isReachedIfRefused } from '../command/match/held.js';
-import { findConcurrentUpdate, listWritesBetween } from '../command/match/value-updates.js';
+import { findConcurrentUpdate, listWritesBetween } from '../../../project/description/uses/value-updates.js';
 import { recordLossInGuard } from '../command/write/check.js';
 import { writeLossWarning } from '../command/write/loss.js';
 import { listCaveats } from '../token/caveats.js';

@@ -15,7 +15,7 @@ import {
   membersNamed,
   usesOfMember,
   withBareConstructor,
-} from './private-members.js';
+} from '../../../project/description/private-members.js';
 
 interface Binding {
   /** The name in its declaration, or the member. */

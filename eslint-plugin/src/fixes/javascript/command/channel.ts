@@ -39,7 +39,7 @@ import {
   withSettings,
 } from './client.js';
 import { repliesNumbersAsText } from './custom-client.js';
-import type { Shape } from '../signature/shapes.js';
+import type { Shape } from '../../../project/description/shapes.js';
 
 /** `words` is `send('EVAL', S, '1', key)`. The two other raw forms have the list of their namesakes. */
 export type ArgumentForm = ScriptForm | 'words';

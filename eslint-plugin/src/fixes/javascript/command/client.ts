@@ -54,8 +54,8 @@ import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
 import { operandText } from '../text/edits.js';
 import { namesSameAt } from '../text/names.js';
 import { isOfOtherClient, listCustomSettings } from './custom-client.js';
-import { listOtherTargets } from './match/implementations.js';
-import { listDeclaredTypes } from './match/wrapper-family.js';
+import { listOtherTargets } from '../wrapper/implementations.js';
+import { listDeclaredTypes } from '../wrapper/family.js';
 
 interface IdentifiedClient {
   readonly library: ClientLibrary | null;

@@ -8,6 +8,7 @@
  *                                                       if (!released) console.warn('Lock expired before release');
  */
 import { contains } from 'lockproof-engine/syntax';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
 import type { FileLock } from '../../../locks/index.js';
 import { familyOf } from '../../../project/description/sites/callers.js';
 import { isPaired, withCallers, type Site } from '../../../project/description/sites/index.js';
@@ -23,7 +24,6 @@ import { findOtherDeclaration } from '../../../project/description/premises/depe
 import { prepend, replace } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { matchHeldFlagAt } from './match/held.js';
-import { findAwaitingStatement } from './match/reply.js';
 import { writeHeldFlag } from './write/held.js';
 import { checkReply, writeIsFailure, writeLossWarning } from './write/loss.js';
 

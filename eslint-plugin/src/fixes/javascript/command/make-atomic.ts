@@ -2,8 +2,8 @@
 import { isAcquire } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { textOf } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { tag, type DraftEdit, type Tag, type TaggedEdit } from '../../plan/draft.js';
+import type { Node, Span } from '../../../support/types.js';
+import { tag, type Caveat, type DraftEdit, type Tag, type TaggedEdit } from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
 import { editRange, lines, prepend, replace } from '../text/edits.js';
 import { matchCommand } from './match/command.js';
@@ -12,11 +12,19 @@ import type { LockContext, PlainCommand } from './match/plain.js';
 import type { TokenRef } from './token-ref.js';
 import { writeInPlace } from './write/in-place.js';
 import { writePlainCommand, writeTokenAsValue } from './write/plain.js';
-import { TokenPlan } from '../token/plan.js';
+import type { Names } from '../text/names.js';
+
+/** The part of a fix that is planned already. */
+interface Plan {
+  readonly names: Names;
+  readonly caveats: Caveat[];
+  readonly signatures: readonly Span[];
+  readonly removed: readonly Node[];
+}
 
 /** Adds the form's doubts to the plan. @throws {Obstacle} if the command has no form */
 export function makeAtomic(
-  { names, caveats, signatures, removed }: TokenPlan,
+  { names, caveats, signatures, removed }: Plan,
   use: JavaScriptUse,
   token: TokenRef,
   context: LockContext,

@@ -5,31 +5,12 @@ import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { calledOn, calleeName, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { commandName, takenMethod } from '../../../semantic/redis/commands.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
+import { hasType } from '../../../semantic/types/infer.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { operandText } from '../text/edits.js';
-
-export const mayBeList = (key: Node): boolean =>
-  valuesOf(key).some(
-    ({ node }) => node?.type === 'ArrayExpression' || (node?.type === 'CallExpression' && returnsList(node)),
-  );
-
-function returnsList(call: CallExpression): boolean {
-  const [name, receiver] = [calleeName(call) ?? '', calledOn(call)];
-  // Strings have these two methods too.
-  if (name === 'slice' || name === 'concat') return !!receiver && mayHaveType(receiver, 'object');
-  return (
-    /^(?:map|flatMap|flat|keys|values|filter|split|sort|toSorted)$/.test(name) ||
-    qualifiedNameOf(call.callee) === 'Array.from'
-  );
-}
-
-/** Clients take other keys than strings too. */
-export const suitsRuntime = (key: Node): boolean => !mayHaveType(key, 'bytes', 'number', 'object');
 
 /** The runtime refuses shorter leases. */
 const MIN_LEASE_MS = 100;

@@ -6,6 +6,7 @@
  *                                                                  lease?.letExpire();
  *     if (!ok) return;                                             if (!lease) return;
  */
+import { followsFromKey } from '../../../project/description/uses/key-operands.js';
 import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
 import type { Site } from '../../../project/description/sites/index.js';
@@ -29,14 +30,14 @@ import {
 } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
 import { ttlOf } from '../command/operands.js';
-import { findTestOfError, mayRejectUnhandled } from '../command/unhandled.js';
+import { findTestOfError, mayRejectUnhandled } from '../../../project/description/errors.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { replace } from '../text/edits.js';
 import { listCaveats } from '../token/caveats.js';
 import { matchDeclaration, writeDeclaration } from '../token/declaration.js';
 import { findOperand } from '../token/move/inputs.js';
 import { isPlainAcquire, writeTryAcquire } from '../token/lease.js';
-import { followsFromKey, TokenPlan } from '../token/plan.js';
+import { TokenPlan } from '../token/plan.js';
 import { bindResult } from '../token/result-binding.js';
 import { selectLock, type SelectedLock } from '../token/selection.js';
 

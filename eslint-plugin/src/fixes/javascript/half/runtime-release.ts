@@ -20,7 +20,7 @@ import { mayImportRuntime } from '../../manifest.js';
 import { tag, unlessDeclined, type Draft } from '../../plan/draft.js';
 import { matchCommand } from '../command/match/command.js';
 import { matchReply } from '../command/match/reply.js';
-import { isFallbackOfScript } from '../command/match/script-fallback.js';
+import { isFallbackOfScript } from '../../../project/description/uses/script-fallback.js';
 import { existingRef } from '../command/token-ref.js';
 import { writePlainCommand } from '../command/write/plain.js';
 import { mayReplaceClient } from '../tests/index.js';

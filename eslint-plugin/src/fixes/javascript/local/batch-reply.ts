@@ -1,5 +1,6 @@
 /** Finds the reply of a queued command among those of its pipeline or MULTI. */
 import { dialectOf } from 'lockproof-engine/clients';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
 import { calleeName, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import { batchOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { listChain } from '../../../semantic/syntax/functions.js';
@@ -10,7 +11,6 @@ import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
-import { findAwaitingStatement } from '../command/match/reply.js';
 
 export interface BatchReply {
   /** The `exec()`, which is awaited as a statement. */

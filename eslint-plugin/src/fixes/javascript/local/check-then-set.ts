@@ -5,8 +5,13 @@
  *     await redis.set(key, '1', 'EX', 30);           if (!acquired) return;
  */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
+import { mayBeList } from '../../../project/description/uses/key-operands.js';
 import type { LockCall } from '../../../locks/calls.js';
-import { declaresOne, isLogStatement } from '../../../project/description/uses/check-branches.js';
+import {
+  declaresOne,
+  findAwaitingStatement,
+  isLogStatement,
+} from '../../../project/description/uses/check-branches.js';
 import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
@@ -25,8 +30,6 @@ import { nextStatement, statementsIn, statementStartingWith } from '../../../sem
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import { caveatAt, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { hasSpread, identifyClient } from '../command/client.js';
-import { findAwaitingStatement } from '../command/match/reply.js';
-import { mayBeList } from '../command/operands.js';
 import { namesDeclaredBy } from '../ordering/work.js';
 import { lines, operandText, prepend, removeStatement, replace, writeCall } from '../text/edits.js';
 import { Names } from '../text/names.js';

@@ -1,5 +1,6 @@
 /** Fixes for when the work and the release run. */
 import { ancestorsOf, contains, isFinallyBlock } from 'lockproof-engine/syntax';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
 import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
@@ -16,7 +17,6 @@ import { variableNamed } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { tag, type Draft } from '../../plan/draft.js';
 import { mayLackPromise } from '../command/channel.js';
-import { findAwaitingStatement } from '../command/match/reply.js';
 import {
   append,
   ifStatement,

@@ -27,7 +27,7 @@ import type { Node } from '../../../support/types.js';
 import { decline, doubtsAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
 import { unitOfExpire } from '../command/operands.js';
-import { listTriesAround } from '../command/unhandled.js';
+import { listTriesAround } from '../../../project/description/errors.js';
 import { dropComments, removeWithNote } from '../text/comments.js';
 import {
   operandText,

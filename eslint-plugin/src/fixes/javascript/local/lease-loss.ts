@@ -16,10 +16,10 @@ import { decline, Obstacle, tag, type Draft, type DraftEdit } from '../../plan/d
 import { matchHeldFlag } from '../command/match/held.js';
 import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.js';
 import { existingRef } from '../command/token-ref.js';
-import { listTriesAround } from '../command/unhandled.js';
+import { listTriesAround } from '../../../project/description/errors.js';
 import { writeHeldFlag } from '../command/write/held.js';
 import { checkReply, writeIsFailure, writeLossWarning, writeWorkFailure } from '../command/write/loss.js';
-import { insertParameter } from '../signature/write.js';
+import { insertParameter } from '../text/parameters.js';
 import {
   declareBefore,
   ifStatement,

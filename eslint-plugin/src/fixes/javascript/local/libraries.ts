@@ -1,9 +1,10 @@
 /** Fixes for calls of lock libraries and loggers. */
 import { replacementMethod } from 'lockproof-engine';
+import { RUNTIME } from '../../../workspace/manifests.js';
 import { calledOn } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { mayImportRuntime, RUNTIME } from '../../manifest.js';
+import { mayImportRuntime } from '../../manifest.js';
 import { tag, type Draft } from '../../plan/draft.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';

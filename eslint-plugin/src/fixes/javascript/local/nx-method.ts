@@ -14,8 +14,8 @@ import { commandAt, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { targetsOf } from '../../../semantic/resolution/targets.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { isPrivate } from '../clean-up/private-members.js';
-import { findDeclaringType, listDeclaredTypes } from '../command/match/wrapper-family.js';
+import { isPrivate } from '../../../project/description/private-members.js';
+import { findDeclaringType, listDeclaredTypes } from '../wrapper/family.js';
 import { operandText, writeCall } from '../text/edits.js';
 
 interface Sent {

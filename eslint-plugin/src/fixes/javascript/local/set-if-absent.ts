@@ -14,12 +14,8 @@ import { statementsIn } from '../../../semantic/syntax/statements.js';
 import { targetsOf } from '../../../semantic/resolution/targets.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import {
-  findWrapperDeclaration,
-  findCopy,
-  type WrapperDeclaration,
-} from '../command/match/wrapper-declaration.js';
-import { findDeclaringType, listDeclaredTypes } from '../command/match/wrapper-family.js';
+import { findWrapperDeclaration, findCopy, type WrapperDeclaration } from '../wrapper/declaration.js';
+import { findDeclaringType, listDeclaredTypes } from '../wrapper/family.js';
 import { declareCopy } from '../command/write/wrapper.js';
 import { replace, stringLiteral, writeCall } from '../text/edits.js';
 import type { Names } from '../text/names.js';

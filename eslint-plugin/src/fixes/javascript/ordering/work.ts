@@ -1,5 +1,5 @@
 /** Finds where the work of a request begins, and whether a `finally` may end its lock. */
-import { alwaysExits, contains, isJump, isLoop } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, contains, isJump, isLoop } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
 import { isPaired, withCallers } from '../../../project/description/sites/index.js';
@@ -103,3 +103,7 @@ export function mayKeepForLaterRequest(work: readonly Node[], file: OpenFile, lo
 /** The commands with this effect on the lock, and the calls that have led to them. */
 export const listCallsTo = (kind: 'acquire' | 'delete', { commands }: FileLock): Node[] =>
   commands.flatMap(({ command, effect }) => (effect.kind === kind ? command.callStack : []));
+
+/** A node and those of its ancestors that lie below `root`. */
+export const listPathIn = (root: Node, node: Node): Node[] =>
+  [node, ...ancestorsOf(node)].filter((one) => one !== root && contains(root, one));

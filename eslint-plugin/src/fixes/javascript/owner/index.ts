@@ -10,6 +10,7 @@
  *     await free(hold.seatId);               await free(hold.seatId, hold.userId);
  */
 import { contains } from 'lockproof-engine/syntax';
+import { followsFromKey } from '../../../project/description/uses/key-operands.js';
 import type { FileLock } from '../../../locks/index.js';
 import { describeFromUses, descriptionOf, type LockDescription } from '../../../project/description/lock.js';
 import {
@@ -38,13 +39,12 @@ import { weighUses } from '../../plan/concerns.js';
 import { catchObstacle, caveatAt, unlessDeclined, type Candidate, type Draft } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
 import { existingRef, stringRef } from '../command/token-ref.js';
-import { checkSignatures } from '../signature/change.js';
+import { checkSignatures } from '../token/signature.js';
 import { listCaveats } from '../token/caveats.js';
 import { listSignatureChanges, matchMove, type TokenSource } from '../token/move/match.js';
 import { matchRequiredWidening } from '../token/move/required.js';
 import type { Widening } from '../token/move/widening.js';
 import { writeMove } from '../token/move/write.js';
-import { followsFromKey } from '../token/plan.js';
 import { findOwnerOfInstance } from './instance.js';
 import {
   findNamesake,

@@ -6,6 +6,7 @@
  *                                     await save(result);
  */
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
+import { listPathIn } from '../ordering/work.js';
 import type { LateWrite } from '../../../locks/work/outline.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { isPure } from '../../../semantic/effects/purity.js';
@@ -25,7 +26,6 @@ import {
   withParentheses,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { listPathIn } from '../atomic/checked-reply.js';
 
 export interface CheckSite {
   /** A statement, or the body of an arrow function. */

@@ -34,7 +34,12 @@ import { FILE } from '../../../semantic/reach.js';
 import { nodesIn, spanOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { catchObstacle, Obstacle } from '../../plan/draft.js';
-import { followRejection, followThrow, listTriesAround, type ErrorStop } from '../command/unhandled.js';
+import {
+  followRejection,
+  followThrow,
+  listTriesAround,
+  type ErrorStop,
+} from '../../../project/description/errors.js';
 import { isConditionalIn } from './check-site.js';
 
 /** The way of an error out of one function of the work. Each method returns what stands in that way, or null. */

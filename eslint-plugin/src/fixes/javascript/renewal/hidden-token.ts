@@ -18,7 +18,7 @@ import { resolve } from '../../../semantic/resolution/values.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { findOwnShape, type Shape } from '../signature/shapes.js';
+import { findOwnShape, type Shape } from '../../../project/description/shapes.js';
 import {
   append,
   block,

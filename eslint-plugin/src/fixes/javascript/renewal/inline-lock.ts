@@ -10,7 +10,7 @@ import { contains } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import type { OpenFile } from '../../../project/interfaces.js';
 import { addCaveats, tag, type Draft } from '../../plan/draft.js';
-import { mayThrowUnhandled } from '../command/unhandled.js';
+import { mayThrowUnhandled } from '../../../project/description/errors.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { removeNotesOfSet } from '../text/comments.js';
 import { swapInRuntime } from '../token/index.js';

@@ -22,7 +22,7 @@ import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { findOtherDeclaration, takesAnyCount } from '../../../project/description/premises/dependents.js';
-import { insertParameter } from '../signature/write.js';
+import { insertParameter } from '../text/parameters.js';
 import { insertArgument } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 

@@ -20,7 +20,7 @@ import { resolve } from '../../../semantic/resolution/values.js';
 import { bindingOf, variablesIn, writesOf } from '../../../semantic/syntax/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { findOwnShape, type Shape } from '../signature/shapes.js';
+import { findOwnShape, type Shape } from '../../../project/description/shapes.js';
 import { insertIntoList, operandText } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import {

@@ -14,8 +14,8 @@ import { statementOf } from '../../../semantic/syntax/statements.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { readsOfName, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { manifestsAbove } from '../../../workspace/manifests.js';
-import { mayImportRuntime, RUNTIME } from '../../manifest.js';
+import { manifestsAbove, RUNTIME } from '../../../workspace/manifests.js';
+import { mayImportRuntime } from '../../manifest.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import {
   append,
@@ -29,10 +29,10 @@ import {
 } from '../text/edits.js';
 import { Names, type Declaration } from '../text/names.js';
 import type { ChangedUse } from './change.js';
-import { callsIn } from './frameworks.js';
+import { callsIn } from '../../../project/description/tests/frameworks.js';
 import type { GeneratedVariable } from './generated-variable.js';
-import { listStubUses, siblingOf, type Member } from './stubs.js';
-import { isEntry, isUsedByApplication, listSetups } from './test-files.js';
+import { listStubUses, siblingOf, type Member } from '../../../project/description/tests/stubs.js';
+import { isEntry, isUsedByApplication, listSetups } from '../../../project/description/tests/test-files.js';
 
 export const HELPER = 'answerLockScripts';
 const SOURCE = `${RUNTIME}/testing`;

@@ -17,10 +17,16 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import { editRange, insertAfter, insertArgument, replace } from '../text/edits.js';
 import type { ChangedUse, MovedCall } from './change.js';
-import { callsIn } from './frameworks.js';
-import { mayRun } from './runs.js';
-import { expectedArguments, listStubUses, mayReadArgument, stubNamesOf, type StubUse } from './stubs.js';
-import type { Suite } from './suite.js';
+import { callsIn } from '../../../project/description/tests/frameworks.js';
+import { mayRun } from '../../../project/description/tests/runs.js';
+import {
+  expectedArguments,
+  listStubUses,
+  mayReadArgument,
+  stubNamesOf,
+  type StubUse,
+} from '../../../project/description/tests/stubs.js';
+import type { Suite } from '../../../project/description/tests/suite.js';
 
 const ANY_TOKEN = 'expect.any(String)';
 

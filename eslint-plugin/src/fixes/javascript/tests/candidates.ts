@@ -9,10 +9,15 @@ import type { TextFilter } from '../../../workspace/source-index.js';
 import { defineFact, defineFacts, matching } from '../../../workspace/text-facts.js';
 import type { Caveat } from '../../plan/draft.js';
 import { findGeneratedDouble, mocksCrypto } from './doubles.js';
-import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
-import { isUse, sharedFactoryOf } from './shared-factories.js';
-import { listStubUses, mayReadArgument, nodesNamed, stubNamesOf } from './stubs.js';
-import { openSuite, type Suite } from './suite.js';
+import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.js';
+import { isUse, sharedFactoryOf } from '../../../project/description/tests/shared-factories.js';
+import {
+  listStubUses,
+  mayReadArgument,
+  nodesNamed,
+  stubNamesOf,
+} from '../../../project/description/tests/stubs.js';
+import { openSuite, type Suite } from '../../../project/description/tests/suite.js';
 import {
   followImports,
   importsUnknownFile,
@@ -22,7 +27,7 @@ import {
   packageFolderOf,
   withImporters,
   type TestIndex,
-} from './test-files.js';
+} from '../../../project/description/tests/test-files.js';
 
 interface Wanted {
   /** Calls that any test code may stub. */

@@ -16,9 +16,9 @@ import { statementOf, statementsIn } from '../../../semantic/syntax/statements.j
 import { bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { HELPER } from './answering.js';
-import { AUTOMOCKS } from './frameworks.js';
-import { callsOwnMethod, isMember, listStubUses } from './stubs.js';
-import type { Suite } from './suite.js';
+import { AUTOMOCKS } from '../../../project/description/tests/frameworks.js';
+import { callsOwnMethod, isMember, listStubUses } from '../../../project/description/tests/stubs.js';
+import type { Suite } from '../../../project/description/tests/suite.js';
 
 export interface GeneratedVariable {
   /** The variable, where it receives the double. */

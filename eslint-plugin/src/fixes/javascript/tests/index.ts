@@ -23,11 +23,17 @@ import {
   mocksCrypto,
   providesReceiver,
 } from './doubles.js';
-import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
-import { mayRun } from './runs.js';
+import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.js';
+import { mayRun } from '../../../project/description/tests/runs.js';
 import { listScriptDoubts, listUnusedMockDoubts } from './scripts.js';
-import { listSpies, listStubUses, mayReadArgument, membersNamed, stubNamesOf } from './stubs.js';
-import { hasTests, isTestCode } from './test-files.js';
+import {
+  listSpies,
+  listStubUses,
+  mayReadArgument,
+  membersNamed,
+  stubNamesOf,
+} from '../../../project/description/tests/stubs.js';
+import { hasTests, isTestCode } from '../../../project/description/tests/test-files.js';
 import { findWarningDoubts } from './warnings.js';
 
 const callsOf = ({ call, command }: ChangedUse): CallExpression[] => [call, command.call];

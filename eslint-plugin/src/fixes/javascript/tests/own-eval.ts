@@ -14,8 +14,13 @@ import { channelOf, type ArgumentForm } from '../command/channel.js';
 import { block } from '../text/edits.js';
 import { hasStore, isOwnerCheckReplayable } from './answering.js';
 import { methodOf, type ChangedUse } from './change.js';
-import { addMethod } from './new-members.js';
-import { callsOwnMethod, siblingOf, siblingsOf, type Member } from './stubs.js';
+import { addMethod } from '../wrapper/stub-members.js';
+import {
+  callsOwnMethod,
+  siblingOf,
+  siblingsOf,
+  type Member,
+} from '../../../project/description/tests/stubs.js';
 
 interface Signature {
   readonly parameters: readonly string[];

@@ -26,9 +26,9 @@ import {
   nodesNamed,
   siblingOf,
   type Member,
-} from './stubs.js';
-import type { Suite } from './suite.js';
-import { isTestCode } from './test-files.js';
+} from '../../../project/description/tests/stubs.js';
+import type { Suite } from '../../../project/description/tests/suite.js';
+import { isTestCode } from '../../../project/description/tests/test-files.js';
 import { listWrapperDoubts } from './wrapper-stubs.js';
 
 /** @param scripts all commands that the fix replaces */

@@ -4,9 +4,16 @@ import { fileOf } from '../../../semantic/sources.js';
 import type { CallExpression } from '../../../support/types.js';
 import { caveatAt, type Caveat } from '../../plan/draft.js';
 import { examineSuites } from './candidates.js';
-import { mayRun } from './runs.js';
-import { constantReplyOf, listSpies, listStubUses, membersNamed, siblingOf, stubNamesOf } from './stubs.js';
-import type { Suite } from './suite.js';
+import { mayRun } from '../../../project/description/tests/runs.js';
+import {
+  constantReplyOf,
+  listSpies,
+  listStubUses,
+  membersNamed,
+  siblingOf,
+  stubNamesOf,
+} from '../../../project/description/tests/stubs.js';
+import type { Suite } from '../../../project/description/tests/suite.js';
 
 const OTHER_LEVELS = ['debug', 'error', 'info', 'log'];
 

@@ -11,11 +11,11 @@ import { fileOf, projectOf, sourceOf, textOf } from '../../../semantic/sources.j
 import type { CallExpression, Node } from '../../../support/types.js';
 import { caveatAt, caveatAtStub, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { findClientText } from '../command/client.js';
-import { matchOwnRelease } from '../command/match/own-release.js';
-import { listDeclaredTypes } from '../command/match/wrapper-family.js';
+import { matchOwnRelease } from '../wrapper/own-release.js';
+import { listDeclaredTypes } from '../wrapper/family.js';
 import type { ChangedUse } from './change.js';
-import { callsIn } from './frameworks.js';
-import { forwardToMember } from './new-members.js';
+import { callsIn } from '../../../project/description/tests/frameworks.js';
+import { forwardToMember } from '../wrapper/stub-members.js';
 import {
   callsOwnMethod,
   isListedName,
@@ -25,8 +25,8 @@ import {
   siblingOf,
   stubNamesOf,
   type Member,
-} from './stubs.js';
-import type { Suite } from './suite.js';
+} from '../../../project/description/tests/stubs.js';
+import type { Suite } from '../../../project/description/tests/suite.js';
 
 /** Null if the suite runs the wrapper's own code. Its double of the client then matters instead. */
 export function listWrapperDoubts(

@@ -6,7 +6,7 @@ import { isObject, parseJsonObject } from '../../../workspace/json.js';
 import { dependsOn, findVersion } from '../../../workspace/packages.js';
 import { definePathFilter, matching } from '../../../workspace/text-facts.js';
 import { mayLackRandomUuid, needsModernNode, targetsEdge } from '../../manifest.js';
-import { followImports, packageFolderOf } from '../tests/test-files.js';
+import { followImports, packageFolderOf } from '../../../project/description/tests/test-files.js';
 
 /** From these versions on, each package provides or declares the global `crypto.randomUUID`. */
 const FIRST_VERSION = {

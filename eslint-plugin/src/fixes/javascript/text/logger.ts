@@ -31,7 +31,7 @@ import { groupBy } from '../../../support/groups.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { installedMajor } from '../../../workspace/packages.js';
-import { isPrivate, membersNamed } from '../clean-up/private-members.js';
+import { isPrivate, membersNamed } from '../../../project/description/private-members.js';
 import { writeCall } from './edits.js';
 import { findMethod, isPlainLogger, listArguments, PLAIN_LOGGERS, requiresMore } from './log-call.js';
 import { forbidsConsoleWarn } from './project-style.js';

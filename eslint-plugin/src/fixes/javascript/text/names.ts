@@ -1,5 +1,6 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
 import { contains, declaratorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { RUNTIME } from '../../../workspace/manifests.js';
 import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
 import { classOf } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
@@ -9,7 +10,7 @@ import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
-import { mayImportRuntime, mayLackRandomUuid, RUNTIME } from '../../manifest.js';
+import { mayImportRuntime, mayLackRandomUuid } from '../../manifest.js';
 import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { specifierOf } from '../import/syntax.js';

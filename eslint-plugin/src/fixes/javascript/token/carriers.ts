@@ -1,4 +1,5 @@
 /** The ways in which a token can get from the acquires of a lock to all of its releases and renewals. */
+import { followsFromKey } from '../../../project/description/uses/key-operands.js';
 import { hasPairedCaller, isAcquire, isPaired } from '../../../project/description/sites/index.js';
 import { isValueOfInstance } from '../../../project/description/sites/instance.js';
 import { handedOutClass, perAcquisitionClass } from '../../../project/description/sites/own-object.js';
@@ -13,8 +14,8 @@ import { mayImportRuntime } from '../../manifest.js';
 import { decline, unlessDeclined } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
 import { isRecord } from '../command/stored-value.js';
-import { findTestOfError, mayRejectUnhandled } from '../command/unhandled.js';
-import { findForeignContract } from '../signature/change.js';
+import { findTestOfError, mayRejectUnhandled } from '../../../project/description/errors.js';
+import { findForeignContract } from './signature.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { carryExisting } from './existing.js';
 import { carryInField } from './field.js';
@@ -23,7 +24,7 @@ import { planMove, replacesOwnValue } from './move/index.js';
 import { listSignatureChanges, type Step } from './move/match.js';
 import { findTokenInput } from './move/required.js';
 import { writeMove } from './move/write.js';
-import { followsFromKey, type TokenPlan } from './plan.js';
+import { type TokenPlan } from './plan.js';
 import type { SelectedLock } from './selection.js';
 
 /** Returns null if it does not reach every command. @throws {Obstacle} */

@@ -1,5 +1,6 @@
 /** Declares the token ahead of a request's sites, unless the acquire already stores a unique local constant. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
+import { listPathIn } from '../ordering/work.js';
 import { isAcquire, type Site } from '../../../project/description/sites/index.js';
 import { helperAround } from '../../../project/description/sites/requests.js';
 import { isSharedByIterations, isSharedState } from '../../../project/description/sites/shared-state.js';
@@ -19,7 +20,6 @@ import { declareBefore } from '../text/edits.js';
 import { findOperand } from './move/inputs.js';
 import type { Needs } from './move/starts.js';
 import { isRandomId, makesRandomId, writeToken, type TokenPlan } from './plan.js';
-import { listPathIn } from '../atomic/checked-reply.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 

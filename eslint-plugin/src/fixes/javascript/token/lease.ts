@@ -1,5 +1,6 @@
 /** Swaps the runtime in for a lock that consists of an acquire, its test, and `try { … } finally { release }`. */
 import { contains } from 'lockproof-engine/syntax';
+import { suitsRuntime } from '../../../project/description/uses/key-operands.js';
 import type { Site } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { deletesAmongOtherWork } from '../../../project/description/uses/roles.js';
@@ -14,7 +15,7 @@ import { bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/varia
 import type { Node, TSESTree } from '../../../support/types.js';
 import { tag, type DraftEdit } from '../../plan/draft.js';
 import { clientText } from '../command/client.js';
-import { suitsRuntime, ttlOf } from '../command/operands.js';
+import { ttlOf } from '../command/operands.js';
 import { stringRef } from '../command/token-ref.js';
 import {
   block,

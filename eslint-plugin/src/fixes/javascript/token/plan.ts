@@ -54,12 +54,6 @@ export class TokenPlan {
   }
 }
 
-/** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
-export function followsFromKey({ key, value }: Pick<JavaScriptUse, 'key' | 'value'>): boolean {
-  const inKey = identityOf(evaluateString(key));
-  return !!value && evaluateString(value).every((part) => 'text' in part || inKey.includes(`‹${part.hole}›`));
-}
-
 /** An expression for a fresh token. What the old value told an operator, such as a host or a user, stays in it. */
 export function writeToken(plan: TokenPlan, value: Node, key: Node, at: Node = value): string {
   // A call such as `nextId()`, a choice between calls, or a string with a counter is still evaluated once, as a part of the token.

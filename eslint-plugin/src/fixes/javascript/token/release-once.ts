@@ -12,6 +12,7 @@
  *     }                                       }
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
 import { chainOf, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
 import { getsAcquiredKey } from '../../../project/description/sites/same-key.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
@@ -36,10 +37,9 @@ import {
   replaceRange,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { maySkipCall, onlyReleases } from '../command/match/only-releases.js';
+import { maySkipCall, onlyReleases } from '../../../project/description/sites/only-releases.js';
 import { isReleasedAgain, listFinalizers, listUnguardedEvents } from '../command/match/repeated-release.js';
-import { findAwaitingStatement } from '../command/match/reply.js';
-import { listTriesAround } from '../command/unhandled.js';
+import { listTriesAround } from '../../../project/description/errors.js';
 
 /** A statement that releases before a `finally` or a `catch` does so again. */
 interface EarlyRelease {

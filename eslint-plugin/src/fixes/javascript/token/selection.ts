@@ -1,5 +1,6 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
 import { isForcedName, withoutWordsOf } from 'lockproof-engine/vocabulary';
+import { followsFromKey } from '../../../project/description/uses/key-operands.js';
 import type { LockDescription } from '../../../project/description/lock.js';
 import {
   chainOf,
@@ -34,7 +35,7 @@ import { closureOf } from '../../../support/groups.js';
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { hasTextValue } from '../command/stored-value.js';
-import { followsFromKey, readsClockOrChance } from './plan.js';
+import { readsClockOrChance } from './plan.js';
 import type { SelectedRequest } from './requests.js';
 
 export interface SelectedLock extends LockDescription {

@@ -14,6 +14,12 @@ export const listOtherImplementations = (call: CallExpression, fn: FunctionNode 
     other === (fn ?? first) ? [] : { at: other, name: calleeName(call) },
   );
 
+/** The place from which a call may get a function that cannot be read, beside those that can. */
+export function listUnknownTargets(call: CallExpression): Objection[] {
+  const { functions, gap } = targetsOf(call);
+  return gap && functions.length > 0 ? [{ at: gap, name: calleeName(call) }] : [];
+}
+
 const decoratorsOf = (node: Node | null): readonly Node[] =>
   (node && 'decorators' in node ? node.decorators : null) ?? [];
 

@@ -27,7 +27,10 @@ const listReadsOf = (pattern: Node | null | undefined): Node[] =>
 /** The expressions around a read, within its statement. */
 function listAround(read: Node): Node[] {
   const all = [read, ...ancestorsOf(read)];
-  return all.slice(0, all.findIndex(({ type }) => /(?:Statement|Declaration)$/.test(type)));
+  return all.slice(
+    0,
+    all.findIndex(({ type }) => /(?:Statement|Declaration)$/.test(type)),
+  );
 }
 
 /** The reads of a variable or a parameter that gets something of the error. */
@@ -47,7 +50,9 @@ function isTested(read: Node): boolean {
   const around = listAround(read);
   // Every client's errors are instances of `Error`.
   if (around.some(isLogCall) || /^\w+ instanceof Error$/.test(textOf(read.parent ?? read))) return false;
-  return !isCondition(read) && around.some((node) => isCondition(node) || node.parent?.type === 'SwitchStatement');
+  return (
+    !isCondition(read) && around.some((node) => isCondition(node) || node.parent?.type === 'SwitchStatement')
+  );
 }
 
 /**
@@ -63,7 +68,8 @@ export function listDuties(flag: Node, all: readonly Site[]): Objection[] {
     .flatMap((site) =>
       listEffects(functionOf(site.call) ?? site.call).filter((effect) =>
         isAcquire(site)
-          ? outcomeAt(effect, site.call) === true
+          ? outcomeAt(effect, site.call) === true ||
+            [true, false].every((isUp) => isPresenceAt(effect, textOf(flag), isUp))
           : site.use.role === 'release' && isPresenceAt(effect, textOf(flag), true),
       ),
     )

@@ -1,7 +1,7 @@
 /** Whether the value that a fix stores or compares fits its types, and reaches Redis as it is. */
+import { evaluateString } from '../../../semantic/strings/evaluate.js';
 import { isPresenceAt } from '../../../semantic/flow/reply-uses.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { calledOn, calleeName, unwrap } from '../../../semantic/syntax/ast.js';
 import { parametersOf } from '../../../semantic/syntax/functions.js';
@@ -76,14 +76,13 @@ export const listEncoders = (acquire: Site): Objection[] =>
 
 /** True for an owner that may come straight from an unset variable of the environment. A client stores `''` for it, or refuses it. */
 export function mayBeUnset(value: Node): boolean {
-  const isSetting = (node: Node): boolean => !!qualifiedNameOf(unwrap(node))?.startsWith('process.env.');
-  const sources = [value, resolve(value), ...valuesOf(value).flatMap(({ node }) => node ?? [])];
-  const hasFallback = (node: Node): boolean =>
-    node.parent?.type === 'LogicalExpression' && node.parent.left === node;
-  return (
-    sources.some((one) => isSetting(one) && !hasFallback(one)) && !isPresenceAt(value, textOf(value), true)
-  );
+  const [only, another] = evaluateString(value);
+  const sources = [value, resolve(value), ...(only && !another ? [only.node] : [])];
+  return sources.some(isVariableOfEnvironment) && !isPresenceAt(value, textOf(value), true);
 }
+
+const isVariableOfEnvironment = (node: Node): boolean =>
+  !!qualifiedNameOf(unwrap(node))?.startsWith('process.env.');
 
 export const listUnsetOwners = (acquire: Site): Objection[] =>
   [

@@ -2,8 +2,10 @@
  * Whether a general wrapper is transparent: its run only builds the key, gets the client, sends its one command, logs, and converts
  * the reply. A lock then loses nothing by calling a copy of it, or the client.
  */
+import { outlineScript } from 'lockproof-engine/lua';
 import { ancestorsOf, contains, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
+import { isPrivate } from '../private-members.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { listEffects } from '../../../semantic/effects/index.js';
 import { findStringArgument, isSkipped } from '../../../semantic/flow/string-argument.js';
@@ -32,7 +34,7 @@ import { closureOf } from '../../../support/groups.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { wrapperAround } from '../uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../uses/index.js';
-import { describeCommand } from '../uses/roles.js';
+import { describeCommand, scriptTextOf } from '../uses/roles.js';
 import { listDecorators } from './dispatch.js';
 import type { Objection } from './objection.js';
 
@@ -133,7 +135,13 @@ export function listLookAlike(fn: Node, { role }: JavaScriptUse): Objection[] {
   };
   const compares = commandsIn(fn).flatMap((command) => {
     const described = describeCommand(command, command.call, command.keys[0] ?? command.call);
-    return described.role === role && described.isAtomic && isToken(described.value) ? command.call : [];
+    const script = command.op === 'script' ? scriptTextOf(command) : null;
+    // A script that reads a hash, or sends a further command, is there for something else.
+    const isPlain =
+      script === null || (outlineScript(script)?.commands.length === 2 && /['"]get['"]/i.test(script));
+    return isPlain && described.role === role && described.isAtomic && isToken(described.value)
+      ? command.call
+      : [];
   });
   const forwards = nodesOfType(fn.body, 'CallExpression').filter(
     (call) => !!calleeName(call)?.endsWith(OWNER_SUFFIX) && call.arguments.some(isToken),
@@ -146,9 +154,16 @@ export function listLookAlike(fn: Node, { role }: JavaScriptUse): Objection[] {
   return isCopy ? [] : [{ at: fn, name }];
 }
 
+/** The methods with the name of a wrapper's copy in the classes above and below its own. One of the two would override the other. */
+export function listNamesakesOfCopy({ fn }: Layer): Objection[] {
+  const [owner, name] = [ownerOf(fn), `${functionName(fn) ?? ''}${OWNER_SUFFIX}`];
+  const relatives =
+    owner && methodsNamed(owner, name).length === 0 ? [...supertypesOf(owner), ...subtypesOf(owner)] : [];
+  return relatives.flatMap((type) => methodsNamed(type, name)).map((at) => ({ at, name }));
+}
+
 const isHidden = (member: Node): boolean =>
-  ('accessibility' in member && (member.accessibility ?? 'public') !== 'public') ||
-  ('key' in member && member.key.type === 'PrivateIdentifier');
+  isPrivate(member) || ('accessibility' in member && member.accessibility === 'protected');
 
 /**
  * The other objects and classes that have all methods of a type. TypeScript lets them stand for it without naming it, until it gains a

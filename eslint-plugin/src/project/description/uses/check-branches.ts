@@ -1,12 +1,13 @@
 /** What the branches of a client-side owner check do, besides sending the command. */
 import { alwaysExits } from 'lockproof-engine/syntax';
+import { replyNode } from '../../../semantic/redis/commands.js';
 import { functionOf, parentOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.js';
 import { holderOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { onlyStatementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import { asConstant, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node, TSESTree } from '../../../support/types.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 
 /** The statements of a check that does nothing but send the command. */
 export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node] | null {
@@ -59,3 +60,9 @@ const isLog = (node: Node): boolean =>
 
 export const isLogStatement = (statement: Node): boolean =>
   statement.type === 'ExpressionStatement' && isLog(unwrap(statement.expression));
+
+/** The statement that does nothing but await a call. */
+export function findAwaitingStatement(call: CallExpression): TSESTree.ExpressionStatement | null {
+  const { type, parent } = replyNode(call);
+  return type === 'AwaitExpression' && parent.type === 'ExpressionStatement' ? parent : null;
+}

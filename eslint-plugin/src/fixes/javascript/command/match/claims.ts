@@ -1,6 +1,9 @@
 /** Finds the code with which a helper announces success behind a command whose reply it drops. For a lost lock, that would be untrue. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
+import {
+  findAwaitingStatement,
+  isLogStatement,
+} from '../../../../project/description/uses/check-branches.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import {
   functionOf,
@@ -16,7 +19,6 @@ import { statementsAfter, upToExit } from '../../../../semantic/syntax/statement
 import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import type { CallFacts } from './placement.js';
-import { findAwaitingStatement } from './reply.js';
 
 /** The claims that stand in the command's block, and so can read its outcome. */
 export interface Claims {

@@ -1,5 +1,6 @@
 /** Finds the form in which one release or renewal can be made atomic. A form is plain data, and holds every decision for its writer. */
 import { findForceTest } from 'lockproof-engine';
+import { followsFromKey, mayBeList } from '../../../../project/description/uses/key-operands.js';
 import { isAcquire, isPaired, withCallers } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { deletesAmongOtherWork } from '../../../../project/description/uses/roles.js';
@@ -8,14 +9,12 @@ import { isPresenceAt } from '../../../../semantic/flow/reply-uses.js';
 import { resolve } from '../../../../semantic/resolution/values.js';
 import { nodesIn, textOf } from '../../../../semantic/sources.js';
 import { decline } from '../../../plan/draft.js';
-import { findOwnerSwitch } from '../../atomic/owner-switch.js';
-import { followsFromKey } from '../../token/plan.js';
-import { mayBeList } from '../operands.js';
+import { findOwnerSwitch } from '../../../../project/description/sites/owner-switch.js';
 import type { TokenRef } from '../token-ref.js';
 import { answersCallback, matchCallback, matchQueued, type ScriptInPlace } from './in-place.js';
 import { matchOtherKeys, type OtherKeys } from './other-keys.js';
 import { matchPlainCommand, type LockContext, type PlainCommand } from './plain.js';
-import { isFallbackOfScript } from './script-fallback.js';
+import { isFallbackOfScript } from '../../../../project/description/uses/script-fallback.js';
 
 /** @throws {Obstacle} if the command has no form */
 export function matchCommand(

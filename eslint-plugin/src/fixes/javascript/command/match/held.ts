@@ -9,8 +9,8 @@ import { statementOf, statementsIn } from '../../../../semantic/syntax/statement
 import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
-import { listTriesAround } from '../unhandled.js';
-import { maySkipCall } from './only-releases.js';
+import { listTriesAround } from '../../../../project/description/errors.js';
+import { maySkipCall } from '../../../../project/description/sites/only-releases.js';
 
 /** A flag that says whether the lock was acquired, to be declared above the `try`. */
 export interface HeldFlag {

@@ -1,5 +1,6 @@
 /** Matches a command in a batch or with a callback. The script replies 1 or 0 as the command did, so the batch or the callback stays. */
 import { dialectOf } from 'lockproof-engine/clients';
+import { mayBeList } from '../../../../project/description/uses/key-operands.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { unwrap } from '../../../../semantic/syntax/ast.js';
 import { execOf, type RedisCommand } from '../../../../semantic/redis/commands.js';
@@ -9,7 +10,7 @@ import type { Node } from '../../../../support/types.js';
 import { unlessDeclined, type Caveat } from '../../../plan/draft.js';
 import { channelOf, channelOfClient, findCallback } from '../channel.js';
 import { hasSpread, repliesWithBooleans } from '../client.js';
-import { mayBeList, ttlOf } from '../operands.js';
+import { ttlOf } from '../operands.js';
 import type { TokenRef } from '../token-ref.js';
 import { matchScript, type Script } from './sender.js';
 

@@ -24,7 +24,7 @@ import { resolve } from '../../../../semantic/resolution/values.js';
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
-import { listCompareAndDeletes, listOtherCallees } from './own-release.js';
+import { listCompareAndDeletes, listOtherCallees } from '../../wrapper/own-release.js';
 import { matchReply } from './reply.js';
 import type { Script } from './sender.js';
 

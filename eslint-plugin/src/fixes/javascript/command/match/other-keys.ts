@@ -1,5 +1,6 @@
 /** Matches a DEL of the lock together with other keys. */
 import { areReadAlike, isOneValue } from 'lockproof-engine';
+import { findAwaitingStatement } from '../../../../project/description/uses/check-branches.js';
 import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
@@ -12,7 +13,7 @@ import type { CallExpression, Node } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { findCallback } from '../channel.js';
 import { withEmptyFallback } from '../../../../semantic/flow/reply-uses.js';
-import { findAwaitingStatement, isResultUnread } from './reply.js';
+import { isResultUnread } from './reply.js';
 import { isErrorHandled } from '../../../../semantic/syntax/functions.js';
 
 /** The keys that get a DEL of their own, above this statement. */

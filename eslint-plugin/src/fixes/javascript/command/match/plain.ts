@@ -24,17 +24,17 @@ import {
   type HeldFlag,
   type RefusedCaller,
 } from './held.js';
-import { checkImplementations } from './implementations.js';
+import { checkImplementations } from '../../wrapper/implementations.js';
 import { matchCallback, type ScriptInPlace } from './in-place.js';
-import { findArgumentEffect } from './only-releases.js';
-import { matchOwnRelease, type OwnRelease } from './own-release.js';
+import { findArgumentEffect } from '../../../../project/description/sites/only-releases.js';
+import { matchOwnRelease, type OwnRelease } from '../../wrapper/own-release.js';
 import { matchPlacement, onlyGuardsCommand, type CallFacts, type Placement } from './placement.js';
 import { findRepeatedRelease } from './repeated-release.js';
 import { isResultUnread } from './reply.js';
 import { matchSender, type DirectSender } from './sender.js';
 import { matchStepDown } from './step-down.js';
-import { matchWrapperFamily, type WrapperFamily } from './wrapper-family.js';
-import { gainsResult, type WrapperCopy } from './wrapper.js';
+import { matchWrapperFamily, type WrapperFamily } from '../../wrapper/family.js';
+import { gainsResult, type WrapperCopy } from '../../wrapper/copy.js';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */

@@ -18,7 +18,7 @@ import { isPublished } from '../../../../workspace/manifests.js';
 import { findBypass } from '../../../../project/description/sites/bypass.js';
 import { familyOf } from '../../../../project/description/sites/callers.js';
 import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { mayRejectUnhandled, mayThrowUnhandled } from '../unhandled.js';
+import { mayRejectUnhandled, mayThrowUnhandled } from '../../../../project/description/errors.js';
 import { isOnTimer, matchWorkFailure, type WorkFailure } from './work-failure.js';
 
 /** The renewal is in a helper, whose one caller tests the outcome. */

@@ -10,7 +10,7 @@ import { isDropped, widenTest, type Test } from '../../../../semantic/flow/reply
 import { fileOf, nodesIn, sourceOf } from '../../../../semantic/sources.js';
 import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/syntax/statements.js';
 import { readsOfName } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { decline } from '../../../plan/draft.js';
 import type { CallFacts } from './placement.js';
@@ -110,10 +110,4 @@ export function isResultUnread(call: CallExpression): boolean {
     calls.length > 0 &&
     calls.every((one) => one.type === 'CallExpression' && isDropped(one))
   );
-}
-
-/** The statement that does nothing but await a call. */
-export function findAwaitingStatement(call: CallExpression): TSESTree.ExpressionStatement | null {
-  const { type, parent } = replyNode(call);
-  return type === 'AwaitExpression' && parent.type === 'ExpressionStatement' ? parent : null;
 }

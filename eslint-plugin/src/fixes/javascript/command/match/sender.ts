@@ -1,6 +1,7 @@
 /** Decides how a compare-and-delete or compare-and-expire is sent: by the runtime, or by the client's own `eval`. */
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { contains, isOfType } from 'lockproof-engine/syntax';
+import { mayBeList, suitsRuntime } from '../../../../project/description/uses/key-operands.js';
 import { isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/syntax/ast.js';
@@ -18,9 +19,9 @@ import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
 import type { LuaNote } from '../lua-notes.js';
 import { Names } from '../../text/names.js';
-import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../operands.js';
+import { ttlOf, type Ttl } from '../operands.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
-import { findTestOfError, isFloating, mayRejectUnhandled } from '../unhandled.js';
+import { findTestOfError, isFloating, mayRejectUnhandled } from '../../../../project/description/errors.js';
 import { matchLocalHelper, type LocalHelper } from './local-helper.js';
 import type { LockContext } from './plain.js';
 

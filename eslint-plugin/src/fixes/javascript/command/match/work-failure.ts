@@ -13,7 +13,7 @@ import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isTypeScript, nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { firstCommonStatement, statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
-import { listTriesAround, mayThrowUnhandled } from '../unhandled.js';
+import { listTriesAround, mayThrowUnhandled } from '../../../../project/description/errors.js';
 
 /**
  * `throw` fails at the renewal. `return` leaves there, so that the work's own handler does not write without the lock. `flag` is for

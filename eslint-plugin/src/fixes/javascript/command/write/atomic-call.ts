@@ -26,7 +26,7 @@ import type { Declaration, Names } from '../../text/names.js';
 import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm } from '../channel.js';
 import type { DirectSender, Script } from '../match/sender.js';
 import type { TokenRef } from '../token-ref.js';
-import type { Shape } from '../../signature/shapes.js';
+import type { Shape } from '../../../../project/description/shapes.js';
 
 /** The command to rewrite, and how generated code names its operands there. */
 export interface Target {

@@ -1,6 +1,7 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
 import { outlineScript } from 'lockproof-engine/lua';
 import { isFunction } from 'lockproof-engine/syntax';
+import { findAwaitingStatement } from '../../../../project/description/uses/check-branches.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, isOptionalChain } from '../../../../semantic/syntax/ast.js';
 import { chainedCall, resultsOf } from '../../../../semantic/syntax/functions.js';
@@ -23,7 +24,6 @@ import {
 import { writeWarning } from '../../text/logger.js';
 import type { Names } from '../../text/names.js';
 import { mayLackPromise } from '../channel.js';
-import { findAwaitingStatement } from '../match/reply.js';
 import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 

@@ -12,7 +12,7 @@ import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import { readsOfName, variableNamed } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { tag, type DraftEdit } from '../../../plan/draft.js';
-import { insertParameter } from '../../signature/write.js';
+import { insertParameter } from '../../text/parameters.js';
 import { removeWithComments } from '../../text/comments.js';
 import {
   append,
@@ -28,11 +28,11 @@ import {
   writeCall,
 } from '../../text/edits.js';
 import type { Declaration, Names } from '../../text/names.js';
-import { findPassedList, type ListParameter } from '../match/one-key.js';
-import type { OwnRelease } from '../match/own-release.js';
-import { mayBeRemoved, type WrapperDeclaration } from '../match/wrapper-declaration.js';
-import type { Relative, WrapperFamily } from '../match/wrapper-family.js';
-import { tokenPositionOf, type WrapperCopy } from '../match/wrapper.js';
+import { findPassedList, type ListParameter } from '../../wrapper/one-key.js';
+import type { OwnRelease } from '../../wrapper/own-release.js';
+import { mayBeRemoved, type WrapperDeclaration } from '../../wrapper/declaration.js';
+import type { Relative, WrapperFamily } from '../../wrapper/family.js';
+import { tokenPositionOf, type WrapperCopy } from '../../wrapper/copy.js';
 import { stringRef } from '../token-ref.js';
 import type { AtomicCall, Target } from './atomic-call.js';
 

@@ -1,4 +1,5 @@
 /** Follows the commands of a lock up to all callers that have to pass a token once the helpers require one. */
+import { mayBeList } from '../../../../project/description/uses/key-operands.js';
 import { listCalls } from '../../../../project/description/sites/callers.js';
 import {
   hasPairedCaller,
@@ -17,7 +18,6 @@ import { textOf } from '../../../../semantic/sources.js';
 import { keyPatternOf } from '../../../../semantic/strings/evaluate.js';
 import { closureOf } from '../../../../support/groups.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
-import { mayBeList } from '../../command/operands.js';
 import type { SelectedLock } from '../selection.js';
 import type { TokenSource } from './match.js';
 import { findTokenInput, readsOwnerParameter } from './required.js';

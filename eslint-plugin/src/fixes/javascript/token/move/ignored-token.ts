@@ -14,7 +14,7 @@ import { once } from '../../../../support/once.js';
 import type { Variable } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { takesAnyCount } from '../../../../project/description/premises/dependents.js';
-import type { Declaration } from '../../signature/write.js';
+import type { Declaration } from '../../text/parameters.js';
 import type { ExistingInput } from './inputs.js';
 import type { Move, TokenSource } from './match.js';
 import { takesTokenAt, type Widening } from './widening.js';

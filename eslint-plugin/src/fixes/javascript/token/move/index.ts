@@ -17,7 +17,7 @@ import { distinct } from '../../../../support/groups.js';
 import type { Node } from '../../../../support/types.js';
 import { catchObstacle, caveatAt, decline, Obstacle, type Caveat } from '../../../plan/draft.js';
 import { hasTextValue } from '../../command/stored-value.js';
-import { checkSignatures } from '../../signature/change.js';
+import { checkSignatures } from '../signature.js';
 import { isRandomId, isReturned } from '../plan.js';
 import type { SelectedLock } from '../selection.js';
 import { isInFallback, type Tightening } from '../tighten/match.js';

@@ -21,7 +21,7 @@ import {
   isPrivate,
   usesOfMember,
   withBareConstructor,
-} from '../../clean-up/private-members.js';
+} from '../../../../project/description/private-members.js';
 import { nodesOfType, sourceOf } from '../../../../semantic/sources.js';
 import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
 

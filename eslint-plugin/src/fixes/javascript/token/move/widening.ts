@@ -27,9 +27,9 @@ import { acceptsString } from '../../../../semantic/types/infer.js';
 import { bindingOf, variableNamed } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
-import { mayShiftParameters } from '../../signature/change.js';
+import { mayShiftParameters } from '../signature.js';
 import { findOtherDeclaration, takesAnyCount } from '../../../../project/description/premises/dependents.js';
-import { findOwnShape, type Shape } from '../../signature/shapes.js';
+import { findOwnShape, type Shape } from '../../../../project/description/shapes.js';
 import { TOKEN_NAMES } from '../declaration.js';
 
 export interface Widening extends Input {

@@ -18,13 +18,13 @@ import type { CallExpression, Node } from '../../../../support/types.js';
 import { tag, type DraftEdit } from '../../../plan/draft.js';
 import { existingRef, stringRef, type TokenRef } from '../../command/token-ref.js';
 import { skipRefusedCallers } from '../../command/write/held.js';
-import type { Shape } from '../../signature/shapes.js';
+import type { Shape } from '../../../../project/description/shapes.js';
 import {
   allowRequiredAt,
   documentParameter,
   insertParameter,
   type Declaration,
-} from '../../signature/write.js';
+} from '../../text/parameters.js';
 import {
   append,
   insertAfter,

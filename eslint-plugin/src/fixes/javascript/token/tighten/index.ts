@@ -14,9 +14,9 @@ import { bindingOf, isReassigned } from '../../../../semantic/syntax/variables.j
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { caveatAt, tag, type Draft } from '../../../plan/draft.js';
 import type { FixRequest } from '../../../request.js';
-import { findUnseenCaller } from '../../signature/change.js';
+import { findUnseenCaller } from '../signature.js';
 import { findOtherDeclaration } from '../../../../project/description/premises/dependents.js';
-import { onlyHandlesStub } from '../../tests/stubs.js';
+import { onlyHandlesStub } from '../../../../project/description/tests/stubs.js';
 import { isNeverEmpty } from '../plan.js';
 import { findMarkedInput, listMarkedInputs } from './marker.js';
 import { isInFallback, matchTightening, type Tightening } from './match.js';

@@ -10,8 +10,8 @@ import { findTokenBranch } from '../../../../semantic/redis/optional-token.js';
 import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
-import { findOwnShape } from '../../signature/shapes.js';
-import { annotatedTypeOf } from '../../signature/write.js';
+import { findOwnShape } from '../../../../project/description/shapes.js';
+import { annotatedTypeOf } from '../../text/parameters.js';
 
 export interface Tightening extends Input {
   /** The name of the parameter or option. */

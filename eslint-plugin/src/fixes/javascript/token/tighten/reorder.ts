@@ -9,8 +9,8 @@ import { isOptional, parametersOf, patternOf } from '../../../../semantic/syntax
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { mayShiftParameters } from '../../signature/change.js';
-import { insertParameter, moveParameterTag } from '../../signature/write.js';
+import { mayShiftParameters } from '../signature.js';
+import { insertParameter, moveParameterTag } from '../../text/parameters.js';
 import { insertArgument, replaceRange, withParentheses } from '../../text/edits.js';
 import { isInFallback, type Tightening } from './match.js';
 

@@ -11,7 +11,7 @@ import { parametersOf } from '../../../../semantic/syntax/functions.js';
 import { sourceOf, textOf } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { removeDefault, removeQuestionMark, requireParameter } from '../../signature/write.js';
+import { removeDefault, removeQuestionMark, requireParameter } from '../../text/parameters.js';
 import { documentAsRequired, dropComments, removeDocumentedDefault } from '../../text/comments.js';
 import { removeStatement, replace, replaceRange, unindentRange } from '../../text/edits.js';
 import { removeMarker } from './marker.js';

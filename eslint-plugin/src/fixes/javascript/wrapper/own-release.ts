@@ -2,29 +2,24 @@
 import { outlineScript } from 'lockproof-engine/lua';
 import { functionName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { keyParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { describeCommand, scriptTextOf } from '../../../../project/description/uses/roles.js';
-import { functionOf, isOptionalChain } from '../../../../semantic/syntax/ast.js';
-import type { RedisCommand } from '../../../../semantic/redis/commands.js';
-import { methodsNamed, ownerOf } from '../../../../semantic/types/contracts.js';
-import {
-  asParameter,
-  isErrorHandled,
-  isInvocation,
-  resultsOf,
-} from '../../../../semantic/syntax/functions.js';
-import { isLogCall } from '../../../../semantic/effects/logging.js';
-import { isPure } from '../../../../semantic/effects/purity.js';
-import { callersOf } from '../../../../semantic/resolution/references.js';
-import { testsOf } from '../../../../semantic/flow/reply-uses.js';
-import { commandsIn, fileOf, nodesIn, textOf } from '../../../../semantic/sources.js';
-import { resolve } from '../../../../semantic/resolution/values.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { editRange, replace } from '../../text/edits.js';
+import { keyParameterOf, wrapperAround } from '../../../project/description/uses/generic-wrappers.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { describeCommand, scriptTextOf } from '../../../project/description/uses/roles.js';
+import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
+import type { RedisCommand } from '../../../semantic/redis/commands.js';
+import { methodsNamed, ownerOf } from '../../../semantic/types/contracts.js';
+import { asParameter, isErrorHandled, isInvocation, resultsOf } from '../../../semantic/syntax/functions.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
+import { isPure } from '../../../semantic/effects/purity.js';
+import { callersOf } from '../../../semantic/resolution/references.js';
+import { testsOf } from '../../../semantic/flow/reply-uses.js';
+import { commandsIn, fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import { editRange, replace } from '../text/edits.js';
 import { listOtherTargets } from './implementations.js';
-import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
-import { findDeclaringType, listDeclaredTypes } from './wrapper-family.js';
+import { findWrapperDeclaration, type WrapperDeclaration } from './declaration.js';
+import { findDeclaringType, listDeclaredTypes } from './family.js';
 
 export interface OwnRelease {
   readonly fn: FunctionNode;

@@ -4,8 +4,8 @@ import { parametersOf, patternOf } from '../../../semantic/syntax/functions.js';
 import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { docCommentOf, documentAsRequired } from '../text/comments.js';
-import { append, insertAt, insertIntoList, prepend, replaceRange } from '../text/edits.js';
+import { docCommentOf, documentAsRequired } from './comments.js';
+import { append, insertAt, insertIntoList, prepend, replaceRange } from './edits.js';
 
 export type Declaration = FunctionNode | Signature;
 

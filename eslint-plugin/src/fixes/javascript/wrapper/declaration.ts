@@ -1,21 +1,16 @@
 /** Finds where a copy of a wrapper can be declared, so that a caller reaches it as it reaches the original. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, functionOf, stringValue, unwrap } from '../../../../semantic/syntax/ast.js';
-import {
-  declaredTypeOf,
-  ownerOf,
-  supertypesOf,
-  type Signature,
-} from '../../../../semantic/types/contracts.js';
-import { select, valuesOf } from '../../../../semantic/resolution/definitions.js';
-import { invocationOf } from '../../../../semantic/syntax/functions.js';
-import { DISPATCH } from '../../../../semantic/reach.js';
-import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
-import { isPrivate } from '../../clean-up/private-members.js';
-import { requireSource } from '../../import/syntax.js';
+import { calledOn, calleeName, functionOf, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
+import { declaredTypeOf, ownerOf, supertypesOf, type Signature } from '../../../semantic/types/contracts.js';
+import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { invocationOf } from '../../../semantic/syntax/functions.js';
+import { DISPATCH } from '../../../semantic/reach.js';
+import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
+import { isPrivate } from '../../../project/description/private-members.js';
+import { requireSource } from '../import/syntax.js';
 
 export interface WrapperDeclaration {
   /** The statement or member to copy. */
@@ -56,7 +51,7 @@ function declarationOfMember(member: Node): WrapperDeclaration | null {
 export const declarationOfSignature = (signature: Signature): WrapperDeclaration | null =>
   declarationOfMember([signature, ...ancestorsOf(signature)].find((node) => 'key' in node) ?? signature);
 
-/** Null if the caller's import would not have the copy. Whether its type has it is left to `wrapper-family.ts`. */
+/** Null if the caller's import would not have the copy. Whether its type has it is left to `family.ts`. */
 export function findWrapperDeclaration(fn: FunctionNode, call: CallExpression): WrapperDeclaration | null {
   const { parent } = fn;
   const receiver = calledOn(call);

@@ -1,14 +1,14 @@
 /** A fix may skip a call only if the release is all that the call does. */
 import { contains } from 'lockproof-engine/syntax';
-import { chainOf, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { calleeName, functionOf } from '../../../../semantic/syntax/ast.js';
-import { listEffects } from '../../../../semantic/effects/index.js';
-import { listChain } from '../../../../semantic/syntax/functions.js';
-import { findTokenBranch } from '../../../../semantic/redis/optional-token.js';
-import { textOf } from '../../../../semantic/sources.js';
-import { declaratorOf, variablesIn } from '../../../../semantic/syntax/variables.js';
-import type { Node } from '../../../../support/types.js';
-import { listTriesAround } from '../unhandled.js';
+import { chainOf, pairedSitesOf, type Site } from './index.js';
+import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
+import { listEffects } from '../../../semantic/effects/index.js';
+import { listChain } from '../../../semantic/syntax/functions.js';
+import { findTokenBranch } from '../../../semantic/redis/optional-token.js';
+import { textOf } from '../../../semantic/sources.js';
+import { declaratorOf, variablesIn } from '../../../semantic/syntax/variables.js';
+import type { Node } from '../../../support/types.js';
+import { listTriesAround } from '../errors.js';
 
 /** True if neither the arguments of a release's call nor the helpers below it do anything else. */
 export const maySkipCall = (site: Site): boolean =>

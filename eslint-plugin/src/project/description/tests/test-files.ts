@@ -1,4 +1,5 @@
 /** Lists a project's tests with the files that are loaded for each. Nothing is parsed, so every list may be too long. */
+import { RUNTIME } from '../../../workspace/manifests.js';
 import { moduleNameOf } from '../../../semantic/resolution/references.js';
 import { defineSearch } from '../../../semantic/searches.js';
 import { fileOf, type Sources } from '../../../semantic/sources.js';
@@ -10,7 +11,6 @@ import { isScript } from '../../../workspace/languages.js';
 import { listSpecifiers } from '../../../workspace/module-facts.js';
 import { isTestFile } from '../../../workspace/settings.js';
 import { defineFact, definePathFilter } from '../../../workspace/text-facts.js';
-import { RUNTIME } from '../../manifest.js';
 import { CLIENT_WORD } from './frameworks.js';
 
 /** Nearly every commit changes this, so only a stored search may read it. */

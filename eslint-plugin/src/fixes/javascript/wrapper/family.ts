@@ -5,9 +5,9 @@
 
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import type { Site } from '../../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { calleeName, isClass, unwrap } from '../../../../semantic/syntax/ast.js';
+import type { Site } from '../../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { calleeName, isClass, unwrap } from '../../../semantic/syntax/ast.js';
 import {
   listSignatures,
   maySatisfy,
@@ -16,10 +16,10 @@ import {
   subtypesOf,
   supertypesOf,
   type Signature,
-} from '../../../../semantic/types/contracts.js';
-import { valuesOf } from '../../../../semantic/resolution/definitions.js';
-import { parametersOf, resultsOf } from '../../../../semantic/syntax/functions.js';
-import { DECLARED } from '../../../../semantic/reach.js';
+} from '../../../semantic/types/contracts.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { parametersOf, resultsOf } from '../../../semantic/syntax/functions.js';
+import { DECLARED } from '../../../semantic/reach.js';
 import {
   fileOf,
   isTypeScript,
@@ -27,14 +27,14 @@ import {
   openProgram,
   projectOf,
   searchPrograms,
-} from '../../../../semantic/sources.js';
-import { targetsOf } from '../../../../semantic/resolution/targets.js';
-import { getOrInsert } from '../../../../support/groups.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { isPublished } from '../../../../workspace/manifests.js';
-import { caveatAt, caveatAtStub, decline, type Caveat } from '../../../plan/draft.js';
-import { forwardToMember } from '../../tests/new-members.js';
-import { isMember } from '../../tests/stubs.js';
+} from '../../../semantic/sources.js';
+import { targetsOf } from '../../../semantic/resolution/targets.js';
+import { getOrInsert } from '../../../support/groups.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import { isPublished } from '../../../workspace/manifests.js';
+import { caveatAt, caveatAtStub, decline, type Caveat } from '../../plan/draft.js';
+import { forwardToMember } from './stub-members.js';
+import { isMember } from '../../../project/description/tests/stubs.js';
 import { isOneString, matchKeyArguments, type KeyArgument } from './forwarded-keys.js';
 import { matchImplementation, type Implementation } from './implementations.js';
 import { matchOtherList, type ListParameter } from './one-key.js';
@@ -43,7 +43,7 @@ import {
   findCopy,
   findWrapperDeclaration,
   type WrapperDeclaration,
-} from './wrapper-declaration.js';
+} from './declaration.js';
 import {
   gainsResult,
   matchWrapperCopy,
@@ -51,7 +51,7 @@ import {
   takesToken,
   tokenPositionOf,
   type WrapperCopy,
-} from './wrapper.js';
+} from './copy.js';
 
 export interface WrapperFamily {
   /** How a call imports its function by name, for the calls that do. */

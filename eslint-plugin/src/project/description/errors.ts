@@ -7,21 +7,21 @@ import {
   propertyName,
   rejectionHandlerOf,
 } from 'lockproof-engine/syntax';
-import { findErrorTest } from '../../../project/description/premises/handlers.js';
-import { calleeName, functionOf, isCallOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { findErrorTest } from './premises/handlers.js';
+import { calleeName, functionOf, isCallOf, parentOf, wrapped } from '../../semantic/syntax/ast.js';
+import { targetOf, valuesOf } from '../../semantic/resolution/definitions.js';
 import {
   activationOf,
   chainedCall,
   isInvocation,
   parametersOf,
   patternOf,
-} from '../../../semantic/syntax/functions.js';
-import { callersOf, isForeignCall } from '../../../semantic/resolution/references.js';
-import { fileOf, hasNodeOfType } from '../../../semantic/sources.js';
-import { readsOfName } from '../../../semantic/syntax/variables.js';
-import type { Node, TSESTree } from '../../../support/types.js';
-import { installedMajor } from '../../../workspace/packages.js';
+} from '../../semantic/syntax/functions.js';
+import { callersOf, isForeignCall } from '../../semantic/resolution/references.js';
+import { fileOf, hasNodeOfType } from '../../semantic/sources.js';
+import { readsOfName } from '../../semantic/syntax/variables.js';
+import type { Node, TSESTree } from '../../support/types.js';
+import { installedMajor } from '../../workspace/packages.js';
 
 /** A handler that sees an error, or the place where its promise is dropped. */
 export interface ErrorStop {

@@ -32,7 +32,7 @@ import type { CallExpression, FunctionNode, Node } from '../../../support/types.
 import { isPublished } from '../../../workspace/manifests.js';
 import { weighReason } from '../../plan/concerns.js';
 import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../plan/draft.js';
-import { isPrivate } from '../clean-up/private-members.js';
+import { isPrivate } from '../../../project/description/private-members.js';
 import { findSignatureUse } from '../tests/assertions.js';
 import {
   findComputedCall,

@@ -5,8 +5,8 @@ import type { CallExpression, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { endOfLine } from '../import/text.js';
 import { append, block, indent, insertAfter, insertAt, lines, replaceRange } from '../text/edits.js';
-import type { Member } from './stubs.js';
-import { isUsedByApplication } from './test-files.js';
+import type { Member } from '../../../project/description/tests/stubs.js';
+import { isUsedByApplication } from '../../../project/description/tests/test-files.js';
 
 /** Null if the double cannot take another member. In TypeScript, the new one need not fit its type. */
 export function addMethod(beside: Member, code: string): DraftEdit[] | null {
