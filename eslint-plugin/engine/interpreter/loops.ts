@@ -232,15 +232,18 @@ export function* forIn(
   labels: readonly string[],
 ): Flow<Completion> {
   const value = scope.run.refine(yield* evaluate(node.right, scope));
-  for (const name of namesOf(value, scope)) {
+  for (const name of namesOf(value, node.right, scope)) {
     const end = afterRound(yield* round(node, name, scope), labels);
     if (end !== 'next') return end;
   }
   return null;
 }
 
-function namesOf(value: Value, scope: Scope): Value[] {
-  if (value.kind === 'constant') return [];
+/** An unknown object has one key, unless the plan asks for a second one. */
+function* namesOf(value: Value, site: Node, scope: Scope): Generator<Value> {
+  if (value.kind === 'constant') return;
   const keys = knownEntries(value, scope)?.map(([key]) => key);
-  return keys ?? [unknown(`key of ${value.id}`, 'member', { from: [value] })];
+  const nameKey = (id: string): Value => unknown(`${id} of ${value.id}`, 'member', { from: [value] });
+  yield* keys ?? [nameKey('key')];
+  if (!keys && scope.run.decide(nameKey('further keys'), false, site)) yield nameKey('next key');
 }

@@ -1,25 +1,41 @@
 /** What request A does to a key that B holds. */
-import { meetsCompetitor, shareKey, wasRefused } from '../explore/commands.js';
+import { initialValue, meetsCompetitor, shareKey, wasRefused } from '../explore/commands.js';
 import { findForceTest, wordsOf } from '../explore/names.js';
 import { commandsOfStep } from '../explore/trace-queries.js';
 import type { Trace } from '../explore/trace.js';
+import { isParameter } from '../interpreter/values.js';
 import { isForceFlag } from '../knowledge/vocabulary.js';
+import { someInput } from '../models/databases/queries.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { hasEffect, listUses, type KeyUse } from './uses.js';
 
-/** True behind `if (force)`, unless the program sets that flag itself to release a key which the same request has acquired. */
+/**
+ * True behind `if (force)`, unless the holder releases its own key and no caller has asked for the force: the program then sets that
+ * flag itself, or takes it from the environment, a setting or a field.
+ */
 export function isForcedOnRequest(command: Command, trace: Trace): boolean {
   const test = findForceTest(command.site);
   if (!test) return false;
-  const isInput = trace.run.branches.some(
+  const inputs = trace.run.branches.filter(
     ({ site, condition }) =>
       site === test || (!!site && contains(test.test, site)) || isForceFlag(wordsOf({ key: condition })),
   );
+  if (inputs.some(({ condition }) => someInput(condition, isParameter))) return true;
   const isHolder = commandsOfStep(trace, command).some(
     (other) => other.number < command.number && shareKey(other, command, 'acquire'),
   );
-  return isInput || !isHolder;
+  return !isHolder && !(inputs.length > 0 && isGivenToken(command, trace));
+}
+
+/** True in a function such as `release(key, token)` that is passed what an earlier step has stored. */
+function isGivenToken(command: Command, { server }: Trace): boolean {
+  const variables = command.activation.scopes.flatMap(({ names }) => [...names.values()]);
+  return server.acquired.some(
+    (held) =>
+      shareKey(held.acquire, command) &&
+      variables.some(({ id, kind }) => kind !== 'constant' && id === initialValue(held).id),
+  );
 }
 
 /** The changes that A made to the key while B held it, from command number `from` on. */

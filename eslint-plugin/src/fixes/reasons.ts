@@ -144,9 +144,13 @@ export const REASONS = {
     en: 'the finding is no longer reported',
     zh: '这个问题已不再被报告',
   },
+  errorUnhandled: {
+    en: 'a caller ignores the promise, so a new error could end the process: return when the renewal fails',
+    zh: '有调用方忽略了这个 Promise，新抛出的错误可能导致进程退出：请在续期失败时直接返回',
+  },
   onTimer: {
-    en: 'an error thrown in a timer would not reach the work: set a flag there, and test it in the work',
-    zh: '定时器里抛出的错误无法传给业务代码：请在那里设置标志，并在工作中检查它',
+    en: 'an error thrown in a timer would not reach the work: set a flag there, and test it before each step of the work',
+    zh: '定时器里抛出的错误无法传给业务代码：请在那里设置标志，并在工作的每一步之前检查它',
   },
   optionalToken: {
     en: 'this command runs only if no token is passed: make the token required, and remove this branch',

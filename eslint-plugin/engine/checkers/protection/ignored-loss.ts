@@ -35,6 +35,7 @@ import {
   isSweep,
   startsCooldown,
 } from './inconsequential-loss.js';
+import { findLateCheck, withFurtherRound } from './late-check.js';
 
 export function checkIgnoredLoss(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;
@@ -54,7 +55,9 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     const refused = lost.commands[command.number];
     if (!refused || causes(refused, 'delete', 'extend')) continue;
     const isIgnored = renews
-      ? !reactsToLoss(lost, command, lock) && !isNoticedByOwnerCheck(command, lock)
+      ? !reactsToLoss(lost, command, lock) &&
+        !isNoticedByOwnerCheck(command, lock) &&
+        !stopsNextRound(lost, command, lock)
       : describeEvents(baselineTrace) === describeEvents(lost);
     const sites = replySites(command, refused);
     const announcement = renews && !isIgnored && findSoleAnnouncement(lost, command, lock);
@@ -62,13 +65,18 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     const clearSites = (): void => {
       for (const site of sites) clear({ defect: 'droppedRenewal', site });
     };
-    if (!isIgnored) {
-      noticed.add(place);
-      clearSites();
-      continue;
-    }
     // The result is dropped at the outermost call that still returns it.
     const site = sites.at(-1) ?? command.site;
+    if (!isIgnored) {
+      noticed.add(place);
+      const late = renews ? findLateCheck({ usual: baselineTrace, lost }, command, lock) : null;
+      if (late && 'goesOn' in late)
+        report({ defect: 'droppedRenewal', site, faultTrace: late.goesOn.faulted }, late.goesOn);
+      else clearSites();
+      if (late && 'unstopped' in late)
+        lock.restOnInTable('lossNotFollowed', localSite(locateEvent(late.unstopped)));
+      continue;
+    }
     const unread = callsReturningReply(command, refused)
       .filter(isHookOfUnreadCode)
       .map(({ here }) => here);
@@ -118,6 +126,12 @@ export function checkIgnoredLoss(lock: KeyContext): void {
 
 const reactsToLoss = (lost: Trace, renewal: Command, { baselineTrace, keyState }: KeyContext): boolean =>
   !ignoresLoss(baselineTrace, lost, renewal, keyState) || stopsCommands(baselineTrace, lost, keyState);
+
+function stopsNextRound(lost: Trace, renewal: Command, lock: KeyContext): boolean {
+  for (const longer of withFurtherRound({ usual: lock.baselineTrace, lost }, renewal, lock))
+    if (reactsToLoss(longer.lost, renewal, { ...lock, baselineTrace: longer.usual })) return true;
+  return false;
+}
 
 /** True for a holder that retries a failed renewal while it has time, and stops its work on the other side of that condition. */
 function reactsOnOtherBranch(lost: Trace, renewal: Command, lock: KeyContext): boolean {

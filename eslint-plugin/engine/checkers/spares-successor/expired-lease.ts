@@ -36,6 +36,7 @@ import { listScriptBranches } from '../releases/scripts.js';
 import { siteIn } from '../section/section.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { describeNonHolder } from './non-holder.js';
+import { replayWithoutCheck } from './owner-switch.js';
 import { tokenSourcesOf } from '../../lock/token-sources.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
@@ -59,6 +60,7 @@ export function checkExpiredLease(lock: KeyContext): void {
     else if (!isRepeatedAcquire(use, keyState) && !results.includes(localSite(use.command)))
       reportDamage(use, early, from, lock);
   }
+  if (harmful.length === 0) checkOwnerSwitches(later, early, from, lock);
   // A second DEL after the release deletes the next holder's lock.
   for (const command of commandsWith(later, 'miss')) {
     const { name, number } = command;
@@ -94,6 +96,17 @@ export function checkExpiredLease(lock: KeyContext): void {
       .find((read) => readsValue(read) && !isAcquireCheck(read, command, lock));
     if (!ownerRead || effect.range) reportDamage(harm, late, command.number, lock);
     else report(describeClientCheck(harm, ownerRead, late, blameSite(command, effect.key)));
+  }
+}
+
+/** @param checked the run in which B has taken the key before command `from`, and keeps it */
+function checkOwnerSwitches(later: readonly KeyUse[], checked: Trace, from: number, lock: KeyContext): void {
+  const command = commandsWith(later, 'delete', 'extend').find(
+    (one) => comparesToken(one) && comparesWithOwnRead(one, lock.baselineTrace),
+  );
+  for (const trace of command ? replayWithoutCheck(command, checked, lock) : []) {
+    const [harm] = damageToCompetitor(trace, from, lock.keyState);
+    if (harm && !findExemption(harm, trace, lock)) reportDamage(harm, trace, from, lock);
   }
 }
 

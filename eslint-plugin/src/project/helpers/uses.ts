@@ -182,7 +182,8 @@ export const nodesOf = (helper: FunctionNode, uses: readonly HelperUse[], only?:
 
 /** The expressions that are known to call a function or to pass it on. Null if the list is incomplete. */
 export function listResolvedReferences(fn: FunctionNode): Node[] | null {
-  const found = findFile(fn) && usesOf(fn);
+  const [saved, namesake] = listSavedUses(fn);
+  const found = findFile(fn) && (saved && !namesake ? saved : usesOf(fn));
   if (!found?.isComplete) return null;
   const calls = nodesOf(fn, found.uses, 'call').filter(isInvocation);
   return [...calls.map(({ callee }) => callee), ...nodesOf(fn, found.uses, 'value')];

@@ -1,6 +1,7 @@
 /** Decides where a renewal that finds its lock lost can make the work fail. */
 import {
   alwaysExits,
+  ancestorsInFunction,
   ancestorsOf,
   contains,
   functionName,
@@ -10,28 +11,29 @@ import {
 import { functionOf, functionsAround, isCallOf } from '../../../../semantic/syntax/ast.js';
 import { isInTryHandler, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../../semantic/effects/logging.js';
-import { isTypeScript, nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { firstCommonStatement, statementsIn } from '../../../../semantic/syntax/statements.js';
+import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.js';
+import { firstCommonStatement, statementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import { listTriesAround, mayThrowUnhandled } from '../../../../project/description/errors.js';
 
 /**
  * `throw` fails at the renewal. `return` leaves there, so that the work's own handler does not write without the lock. `flag` is for
- * a renewal whose error would not reach the work, which then fails later.
+ * a renewal whose error would not reach the work, which then tests a flag.
  */
-export type WorkFailure =
-  | { readonly kind: 'return' | 'throw' }
-  | { readonly kind: 'flag'; readonly start: Node; readonly end: WorkEnd };
+export type WorkFailure = { readonly kind: 'return' | 'throw' } | FlagTests;
 
-/** The place of the flag's test. `withinReturn` is between computing a result and returning it. */
-export interface WorkEnd {
-  readonly position: 'after' | 'before' | 'withinReturn';
-  readonly statement: Node;
+interface FlagTests {
+  readonly kind: 'flag';
+  /** The flag is declared in front of it. */
+  readonly start: Node;
+  /** The statements in front of which the flag is tested. Without any, the test follows `start`. */
+  readonly steps: readonly Node[];
+  readonly exit: 'return' | 'throw';
 }
 
 /** Null if no error or flag would stop the work. */
 export function matchWorkFailure(renewal: Node): WorkFailure | null {
-  if (isOnTimer(renewal)) return matchFailureAfterWork(renewal);
+  if (isOnTimer(renewal)) return matchTestsOfSteps(renewal);
   const swallowing = listTriesAround(renewal).find(({ handler }) => handler && !alwaysExits(handler.body));
   if (!swallowing) return { kind: 'throw' };
   const fn = functionOf(swallowing);
@@ -39,13 +41,18 @@ export function matchWorkFailure(renewal: Node): WorkFailure | null {
   const goesOn = !!fn && waitsAfter(swallowing, fn);
   if (!waitsAfter(renewal, swallowing.block))
     return isOwn && (goesOn || !mayThrowUnhandled(swallowing))
-      ? { kind: 'flag', start: swallowing, end: { position: 'after', statement: swallowing } }
+      ? { kind: 'flag', start: swallowing, steps: [], exit: 'throw' }
       : null;
   if (!isOwn) return { kind: 'throw' };
   if (goesOn) return null;
   const mayWrite = !!swallowing.handler && nodesIn(swallowing.handler).some(isWait);
-  const mayReturn = !!fn && resultsOf(fn).length === 0 && statementsIn(fn.body)?.at(-1) === swallowing;
-  return { kind: mayWrite && mayReturn ? 'return' : 'throw' };
+  return { kind: mayWrite && mayReturnFrom(swallowing) ? 'return' : 'throw' };
+}
+
+/** True if the statement ends a function that has no result. */
+function mayReturnFrom(statement: Node): boolean {
+  const fn = functionOf(statement);
+  return !!fn && resultsOf(fn).length === 0 && statementsIn(fn.body)?.at(-1) === statement;
 }
 
 const isWait = ({ type }: Node): boolean => type === 'AwaitExpression';
@@ -55,25 +62,30 @@ const waitsAfter = (node: Node, scope: Node): boolean =>
   ancestorsOf(node).some((one) => isLoop(one) && contains(scope, one)) ||
   nodesIn(scope).some((one) => isWait(one) && one.range[0] >= node.range[1] && !isInTryHandler(one));
 
-function matchFailureAfterWork(renewal: Node): WorkFailure | null {
+function matchTestsOfSteps(renewal: Node): FlagTests | null {
   const work = findWorkBesideTimer(renewal);
   const start = work && firstCommonStatement([work, renewal]);
-  // A handler that undoes or repeats the work would take the error for its failure, although it has succeeded by then.
+  // A handler that undoes or repeats the work would do so without the lock.
   if (!work || !start || (work.handler && !logsAndRethrows(work.handler))) return null;
-  const end = findWorkEnd(work.block);
-  return end && { kind: 'flag', start, end };
+  const steps = listLaterSteps(work.block);
+  const exit = mayThrowUnhandled(work.block) ? 'return' : 'throw';
+  return steps.length > 0 && (exit === 'throw' || mayReturnFrom(work))
+    ? { kind: 'flag', start, steps, exit }
+    : null;
 }
 
-/** Null if the block ends in a promise that is not awaited, or in a result that cannot wait in a variable. */
-function findWorkEnd(work: TSESTree.BlockStatement): WorkEnd | null {
-  const statement = work.body.at(-1);
-  if (!statement || statement.type === 'ThrowStatement') return null;
-  if (statement.type !== 'ReturnStatement') return { position: 'after', statement };
-  if (statement.argument?.type === 'CallExpression') return null;
-  if (!nodesIn(statement).some(isWait)) return { position: 'before', statement };
-  return statement.argument?.type === 'AwaitExpression' || mayBeStored(statement)
-    ? { position: 'withinReturn', statement }
-    : null;
+/** The statements that wait, and that may start after another wait. Empty unless a test in front of each would stop the work. */
+function listLaterSteps(work: Node): Node[] {
+  const around = (node: Node): Node[] => ancestorsInFunction(node).filter((one) => contains(work, one));
+  const waits = nodesIn(work).filter((node) => isWait(node) && around(node).includes(work));
+  const stepOf = (wait: Node): Node => statementOf(wait) ?? work;
+  // A loop without braces has no place for the test, and an inner handler would take its error.
+  const hinders = (node: Node, wait: Node): boolean =>
+    node.type === 'TryStatement'
+      ? !!node.handler
+      : isLoop(node) && 'body' in node && contains(stepOf(wait), node) && contains(node.body as Node, wait);
+  if (waits.some((wait) => around(wait).some((node) => hinders(node, wait)))) return [];
+  return [...new Set(waits.map(stepOf))].filter((step, index) => index > 0 || around(step).some(isLoop));
 }
 
 const logsAndRethrows = ({ body: { body }, param }: TSESTree.CatchClause): boolean =>
@@ -98,12 +110,3 @@ const findWorkBesideTimer = (renewal: Node): TSESTree.TryStatement | undefined =
     .slice(1)
     .flatMap((fn) => nodesOfType(fn, 'TryStatement').filter((node) => functionOf(node) === fn))
     .find(({ finalizer, range }) => finalizer && range[1] > renewal.range[1]);
-
-/** In a variable, an object literal loses the narrow types that a declared or contextual result would give it. */
-function mayBeStored(result: TSESTree.ReturnStatement): boolean {
-  const fn = functionOf(result);
-  return (
-    result.argument?.type === 'ObjectExpression' &&
-    (!isTypeScript(result) || (fn?.type === 'FunctionDeclaration' && !fn.returnType))
-  );
-}

@@ -17,14 +17,14 @@ import {
   insertBefore,
   lines,
   prepend,
-  replaceRange,
   replaceStatement,
   stringLiteral,
 } from '../../text/edits.js';
 import { writeWarning } from '../../text/logger.js';
 import type { Names } from '../../text/names.js';
 import { mayLackPromise } from '../channel.js';
-import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
+import { findAwaitingStatement } from '../match/reply.js';
+import type { WorkFailure } from '../match/work-failure.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 
 type UseRole = JavaScriptUse['role'];
@@ -96,24 +96,18 @@ interface LossHandler {
 }
 
 export function writeWorkFailure(failure: WorkFailure, names: Names, renewal: Node): LossHandler {
-  const fail = `throw new Error(${stringLiteral(renewal, 'the lock was lost')});`;
-  if (failure.kind === 'return')
-    return { statement: lines(writeLossWarning(renewal, null, 'renew'), 'return;'), edits: [] };
-  if (failure.kind !== 'flag') return { statement: fail, edits: [] };
-  const { start, end } = failure;
+  const exit =
+    (failure.kind === 'flag' ? failure.exit : failure.kind) === 'return'
+      ? lines(writeLossWarning(renewal, null, 'renew'), 'return;')
+      : `throw new Error(${stringLiteral(renewal, 'the lock was lost')});`;
+  if (failure.kind !== 'flag') return { statement: exit, edits: [] };
+  const { start, steps } = failure;
   const flag = names.declare(start.parent ?? start, 'isLost');
-  const check = insertAtEnd(end, names, ifStatement(end.statement, flag, fail));
-  return { statement: `${flag} = true;`, edits: [insertBefore(start, `let ${flag} = false;`), ...check] };
-}
-
-function insertAtEnd({ position, statement }: WorkEnd, names: Names, code: string): DraftEdit[] {
-  if (position !== 'withinReturn')
-    return [(position === 'after' ? insertAfter : insertBefore)(statement, code)];
-  const [result, [start]] = [names.declare(statement.parent ?? statement, 'result'), statement.range];
-  return [
-    replaceRange(statement, [start, start + 'return'.length], `const ${result} =`),
-    insertAfter(statement, lines(code, `return ${result};`)),
-  ];
+  const tests =
+    steps.length > 0
+      ? steps.map((step) => insertBefore(step, ifStatement(step, flag, exit)))
+      : [insertAfter(start, ifStatement(start, flag, exit))];
+  return { statement: `${flag} = true;`, edits: [insertBefore(start, `let ${flag} = false;`), ...tests] };
 }
 
 /** Records a lost lease after the user's own release script, if its reply is dropped. */
