@@ -197,7 +197,7 @@ function writeModule(code: string, exported: string): string {
   return `${head.flatMap(([name, line]) => (needed.includes(name) ? line : [])).join('\n')}\n\n${indent(code)}\nexport { ${exported} };\n`;
 }
 
-function indent(code: string): string {
+export function indent(code: string): string {
   let depth = 0;
   return code
     .split('\n')
