@@ -26,7 +26,8 @@ export { linkFile, listExportedHelpers } from './explore/prescan/imported-helper
 export type { Helper, Usage } from './explore/host.js';
 export { findForceTest } from './explore/names.js';
 export type { Lineage, Owner, ReceiverHost } from './explore/host.js';
-export { roleOf } from './explore/roles.js';
+export { followsOwnerComparison, roleOf } from './explore/roles.js';
+export { listHandovers } from './lock/handovers.js';
 export { comparesToken, meetsKey, shareKey } from './explore/commands.js';
 export type { ReplyComparison } from './explore/reply-flow.js';
 export { blameSite, localSite } from './explore/sites.js';

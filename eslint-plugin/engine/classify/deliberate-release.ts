@@ -19,6 +19,7 @@ import {
 } from '../knowledge/vocabulary.js';
 import { isForcedOnRequest } from '../lock/competitor.js';
 import { listAcquisitions, type KeyOnPath } from '../lock/key-on-path.js';
+import { sweepsKeys } from '../lock/sweeps.js';
 import { commandsWith, hasEffect, listUses, triesToRelease } from '../lock/uses.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
@@ -32,6 +33,7 @@ import { isOperatorScript } from './operator-script.js';
 export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {
   if (isForcedOnRequest(command, trace)) return true;
   if (isSentByHolder(command, trace) || followsOwnerCheck(command, trace)) return false;
+  if (sweepsKeys(command, trace)) return true;
   const names = callerNames(command).map((name) => nameOfAction(name, command, traces));
   if (names.some(isTakeoverName) || isOperatorScript(command, trace, traces)) return true;
   if (trace.commands.some((read) => guardsCommand(read, command, trace))) return false;
@@ -82,6 +84,7 @@ export const hasOnlyDeliberateDeletes = (facts: Facts): boolean =>
     const { command, effect } = use;
     const name = nameOfAction(releaserName(use), command, facts.traces);
     if (isSentByHolder(command, facts.baselineTrace) || isShutdown(name, command)) return false;
+    if (sweepsKeys(command, facts.baselineTrace)) return true;
     // A `setTtl(name)` that builds `lock:${name}` serves only locks.
     return isSweepName(name) || (isGenericName(name) && !namesLockKey(patternOf(effect.key)));
   });

@@ -14,7 +14,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { lastName } from '../syntax.js';
 import { hasGuardedMutation, rejectsCompetitor } from './behaviour.js';
 import type { Facts } from './facts.js';
-import { findIdleScript, findKey, listLaterRequests } from './later-requests.js';
+import { findIdleScript, findKey, guessesKey, listLaterRequests } from './later-requests.js';
 
 /** The stored value, or the fields of a JSON record apart from the key's own parts. One of them may be the owner. */
 function listParts({ key, value }: KeyState): Value[] {
@@ -70,7 +70,9 @@ export function isOwnedHold(facts: Facts): boolean {
 export const hasIdleRelease = ({ traces, keyState }: KeyOnPath): boolean =>
   !keyState.acquire.library &&
   traces.some(({ commands }) => commands.some((command) => command.script && findKey(command, keyState))) &&
-  listLaterRequests(traces, keyState).some(findIdleScript);
+  listLaterRequests(traces, keyState)
+    .map(findIdleScript)
+    .some((script) => script && !guessesKey(script, keyState));
 
 /** True for a GET of the key whose reply is compared with another value. */
 export const isOwnerCheck = (command: Command, key: Value): boolean =>

@@ -12,6 +12,7 @@ import { isCancellationName, isReleaseName, isStopName } from '../knowledge/voca
 import { isSameKey } from '../lock/key.js';
 import { tracesWithKey } from '../lock/trace-index.js';
 import { listKeyUses, type KeyUse } from '../lock/uses.js';
+import { analyzeScript } from '../lua/standalone/analyze.js';
 import { modelMayMatch, patternOf } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState, PreheldKey } from '../models/redis/server.js';
 import { nodesWithin } from '../syntax.js';
@@ -144,6 +145,9 @@ export function findIdleScript({ trace, keyState, first, commands }: LaterReques
     kind === 'read' ||
     (kind === 'miss' && !!script?.ownerChecks.some(({ offered }) => offered.id === key.id));
   if (script?.script === undefined || !script.effects.every(isIdle)) return undefined;
+  // One that looks for the key in order to requeue its job has a purpose of its own.
+  const isRecovery = script.ownerChecks.length === 0 && analyzeScript(script.script).usesData;
+  if (isRecovery && !guessesKey(script, keyState)) return undefined;
   const waits = (from: number, to?: number): boolean => trace.events.slice(from, to).some(isSettled);
   const endsWork = waits(first.eventIndex, script.eventIndex) && !waits(script.eventIndex);
   const stopsTimer = callStack(script).some(({ fn }) => fn && identifiersIn(fn).has('clearInterval'));
@@ -151,3 +155,7 @@ export function findIdleScript({ trace, keyState, first, commands }: LaterReques
   const isNamed = [isReleaseName, isCancellationName, isStopName].some((test) => test(name));
   return endsWork || (stopsTimer && script === first) || isNamed ? script : undefined;
 }
+
+/** True for a script that puts a key together itself, and compares no owner. Whose key that is, is not known. */
+export const guessesKey = (script: Command, key: Key): boolean =>
+  script.script !== undefined && script.ownerChecks.length === 0 && !findKey({ ...script, effects: [] }, key);

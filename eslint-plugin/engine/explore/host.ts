@@ -42,6 +42,8 @@ export interface ProjectView extends ProjectSettings {
   readonly isConfirmedByCaller?: (site: Node) => boolean;
   /** The offsets of this file's acquires whose callers in other files all keep the tokens of two requests apart. */
   readonly separatedByCallers?: ReadonlySet<number>;
+  /** By the offset of a `return` that keeps a lock: for each run of another file that takes it, whether that run releases the lock. */
+  readonly releasesByCallers?: ReadonlyMap<number, readonly boolean[]>;
   /** The calls of this file at which a section in another file loses the reply of its release. */
   readonly uncheckedInSections?: ReadonlySet<Node>;
 }
@@ -96,6 +98,10 @@ export interface ReceiverHost {
   readonly candidatesOf: (receiver: Node, method: string) => Iterable<readonly Lineage[]>;
   /** For a receiver of no known class, the owners of the method in the files that import the receiver's; for `this`, also mixins. */
   readonly providersOf: (receiver: Node, method: string) => readonly Owner[];
+  /** True if the receiver is a store of the project whose method only touches the memory of the process. */
+  readonly isMemoryStore: (receiver: Node, method: string) => boolean;
+  /** True if a call runs a function of the project that can fail. Null if its callee is no such function. */
+  readonly mayReject: (call: Node) => boolean | null;
   /** True if two keys are never the same, whichever caller passes them. */
   readonly areDifferentKeys: (one: KeySource, other: KeySource) => boolean;
   /** True if the callers of a command's function pass it keys, and none that an acquire gets. Each comes with the calls that lead to it. */

@@ -28,6 +28,7 @@ export class Receivers {
   private readonly files: Files;
   readonly host: ReceiverHost | undefined;
   private readonly known = new Map<Node, readonly Receiver[]>();
+  private readonly inMemory = new Map<Node, boolean>();
 
   constructor(files: Files, host: ReceiverHost | undefined) {
     this.files = files;
@@ -42,6 +43,15 @@ export class Receivers {
     });
     const chosen = candidates.slice(0, -1).find((one) => file.run.decide(choiceOf(one), true, expression));
     return chosen ?? candidates.at(-1) ?? null;
+  }
+
+  /** True for a method such as `del` of a store in the process. It cannot reach a key in Redis. */
+  isInMemory(callee: Node, method: string): boolean {
+    return (
+      callee.type === 'MemberExpression' &&
+      isModelledCommand(canonicalName(method)) &&
+      getOrInsert(this.inMemory, callee, () => !!this.host?.isMemoryStore(callee.object, method))
+    );
   }
 
   /** True for a callee that a run could not follow, and that may be a lock helper. */

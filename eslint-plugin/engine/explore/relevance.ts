@@ -7,7 +7,7 @@ import type { Module } from '../interpreter/module.js';
 import type { ExternalCall, Externals } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
 import { serviceOf } from '../interpreter/services.js';
-import type { Class, Function, Value } from '../interpreter/values.js';
+import type { Class, Function, Instance, Value } from '../interpreter/values.js';
 import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.js';
 import { Environment } from '../models/index.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
@@ -64,6 +64,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       calledName(site) === name;
     if (!mayBeLockCall) return this.callModel(call);
     const method = unwrapExpression(site.callee);
+    if (this.context.receivers.isInMemory(method, name)) return undefined;
     const result = this.callResolvedReceiver(call, method);
     if (!result) this.context.receivers.unresolved.add(method);
     return result ?? this.callModel(call);
@@ -95,6 +96,7 @@ export class GuidedEnvironment extends Environment implements Externals {
     if (service?.kind !== 'object' || haveSameClass(service, activation.self)) return undefined;
     const found = propertyOf(service, name, scope);
     if (found.kind !== 'function') return undefined;
+    if (self.kind === 'object') narrowTo(service, self);
     // A method that was mixed into a known object runs on that object.
     return callValue(found, self.kind === 'object' ? self : service, args, site, scope);
   }
@@ -231,6 +233,16 @@ export class GuidedEnvironment extends Environment implements Externals {
       leadsTo(releaseCalls)
     );
   }
+}
+
+/** An object of an abstract class that runs a subclass's method is of that subclass, and so has its other members too. */
+function narrowTo(ofSubclass: Instance, object: Instance): void {
+  let base = ofSubclass.proto;
+  while (base?.kind === 'object' && base !== object.proto) base = base.proto;
+  if (!base || base !== object.proto) return;
+  object.proto = ofSubclass.proto;
+  for (const [name, value] of ofSubclass.properties)
+    if (!object.properties.has(name)) object.properties.set(name, value);
 }
 
 /** True for a single `return`, optionally after `const self = this`. */

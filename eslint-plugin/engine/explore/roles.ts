@@ -4,6 +4,7 @@ import { commandSpec, roleOfKind, type Role } from '../knowledge/commands.js';
 import type { Command, Effect, EffectKind } from '../models/redis/server.js';
 import { consumerOf } from '../syntax.js';
 import { entryOf } from './call-stack.js';
+import type { Trace } from './trace.js';
 
 /** @param effect one of the command's effects; a script's other effects on the same key count too */
 export function roleOf(command: Command, { key, keyState }: Effect): Role {
@@ -36,6 +37,21 @@ function roleOfRead({ reply, activation, eventIndex, site }: Command): Role {
     user?.type === 'IfStatement' || (user?.type === 'UnaryExpression' && user.operator === '!');
   return isTested ? 'testExists' : 'readValue';
 }
+
+/** True if the run has read a key and compared its value with a variable before it sends this command. A constant names no owner. */
+export const followsOwnerComparison = (command: Command, key: Value, { commands, run }: Trace): boolean =>
+  commands.some(
+    ({ effects, reply, eventIndex }) =>
+      !!reply &&
+      effects.some((effect) => effect.kind === 'read' && effect.key.id === key.id) &&
+      run.equalityTests.some(
+        (test) =>
+          eventIndex < test.eventIndex &&
+          test.eventIndex <= command.eventIndex &&
+          test.operands.every(({ kind }) => kind !== 'constant') &&
+          test.operands.some((operand) => isPartOfReply(operand, reply)),
+      ),
+  );
 
 const isPartOfReply = (value: Value, reply: Value): boolean =>
   derivesFrom(value, reply) || leavesOf(reply).includes(value);

@@ -178,7 +178,7 @@ export function asString(value: Value, scope: Scope, depth = 10): Value {
     case 'collection':
       return constant(`[object ${is.type}]`);
     case 'promise':
-      return constant('[object Promise]');
+      return is.mayBePlain ? asString(is.value, scope, depth - 1) : constant('[object Promise]');
     default:
   }
   return is;

@@ -183,6 +183,8 @@ export interface Promised extends Symbolic {
   state: 'pending' | 'fulfilled' | 'rejected';
   value: Value;
   readonly waiting: (() => void)[];
+  /** True for the reply of a `get` whose receiver need not be a client, and so may return its value at once. */
+  mayBePlain?: boolean;
   /** The async call that returned it. */
   activation?: Activation | undefined;
 }

@@ -273,6 +273,10 @@ export const BASES = {
       'the path that keeps the key is meant to keep it',
       '保留该键的路径本来就要保留它',
     ),
+    cleanUpSucceeds: assumption(
+      'this call, which the `finally` awaits before the release, does not fail',
+      '`finally` 在释放锁之前等待的这次调用不会失败',
+    ),
     retryDelay: assumption(
       'after a failure, the lock is left to expire so that it delays the retry',
       '失败后这把锁留待自然过期，以推迟重试',

@@ -113,6 +113,23 @@ export const TTL_OPTIONS: ReadonlySet<string> = new Set(['EX', 'PX', 'EXAT', 'PX
 /** @param name in lower case, as everywhere in this table */
 export const commandSpec = (name: string): CommandSpec | undefined => COMMANDS.get(name);
 
+/** The commands of lists, sets, sorted sets and streams, by how many of their first arguments are keys. They all fail on a string. */
+const ON_COLLECTIONS: readonly (readonly [names: RegExp, keys: number])[] = [
+  [/^(?:b?rpoplpush|b?lmove|smove)$/, 2],
+  [/^b(?:[lr]pop|zpopm(?:in|ax))$/, Infinity],
+  [/^(?:[lr]pushx?|[lr]pop|l(?:index|insert|len|pos|range|rem|set|trim))$/, 1],
+  [/^s(?:add|card|m?ismember|members|pop|randmember|rem|scan)$/, 1],
+  [
+    /^z(?:add|card|count|incrby|popm(?:in|ax)|(?:rev)?ran(?:k|ge(?:byscore)?)|rem(?:rangeby\w+)?|scan|score)$/,
+    1,
+  ],
+  [/^x(?:ack|add|del|len|(?:rev)?range|trim)$/, 1],
+];
+
+/** True if the argument at this position names a collection, so that the command can neither read nor change a string there. */
+export const namesCollection = (name: string, position: number): boolean =>
+  position >= 0 && ON_COLLECTIONS.some(([names, keys]) => position < keys && names.test(name));
+
 export const isModelledCommand = (name: string): name is ModelledCommand => Object.hasOwn(MODELLED, name);
 
 export const commandsOfKind = (...kinds: readonly CommandKind[]): string[] =>

@@ -1,7 +1,6 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
 import { initialValue } from '../explore/commands.js';
 import {
-  derivesFrom,
   hasFresh,
   hasUnknownSpread,
   isApproximate,
@@ -16,7 +15,7 @@ import { isHttpRequestName, isRequestContextName } from '../knowledge/concurrenc
 import type { Defect } from '../knowledge/defects.js';
 import { keepsPrecision } from '../knowledge/generators.js';
 import { isBusinessName, isDurationName, isOwnerName } from '../knowledge/vocabulary.js';
-import { containsFreshRandom, listVariableParts } from './stored-value.js';
+import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.js';
 import { dependsOnInput } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 
@@ -144,7 +143,7 @@ export function makerOf(keyState: KeyState): TokenMaker {
   const makers = leavesOf(initialValue(keyState)).map((leaf): TokenMaker | 'clock' => {
     if (leaf.kind === 'reply') return 'request';
     if (leaf.kind === 'unknown') {
-      if (derivesFrom(keyState.key, leaf)) return 'key';
+      if (isMadeFrom(keyState.key, leaf)) return 'key';
       // An argument of a constructor is a field that derives from nothing.
       return leaf.origin === 'field' && leaf.from.length === 0 ? 'caller' : makerOfUnknown(leaf);
     }
@@ -162,6 +161,18 @@ export function makerOf(keyState: KeyState): TokenMaker {
     (['request', 'caller', 'unknown', 'process'] as const).find((maker) => makers.includes(maker)) ?? 'key'
   );
 }
+
+/** An unread method, as in `this.keyOf()`, is given all fields of its object. That makes none of them a part of its result. */
+const isMadeFrom = (key: Value, source: Value): boolean =>
+  somePart(
+    key,
+    ({ id }) => id === source.id,
+    (part) => {
+      if (part.kind === 'object') return part.proto ? null : part.properties.values();
+      return inputsOf(part);
+    },
+    8,
+  );
 
 /** True if a reading of the clock reaches the value to the second or finer. The day is the same for a late holder and the next one. */
 const hasExactTime = (value: Value): boolean =>

@@ -1,5 +1,11 @@
 /** A file's locks and unpaired commands as plain data, to be paired with those of other files. */
-import { comparesToken, isDeliberateRelease, isHold, isOwnerCheck, tokenOf } from 'lockproof-engine';
+import {
+  comparesToken,
+  followsOwnerComparison,
+  isDeliberateRelease,
+  isHold,
+  tokenOf,
+} from 'lockproof-engine';
 import type { CommandGroup, GroupedCommand } from './pairing.js';
 import type { Range } from '../support/types.js';
 import type { FileLock, LockCall, Locks } from './index.js';
@@ -58,8 +64,7 @@ export function groupCommands(
       .filter(({ lockCall }) => !claims.includes(lockCall.pattern))
       .filter(({ command, trace }) => !isDeliberateRelease(command, trace, analysis.traces))
       .map(({ lockCall, command, effect, trace }) => {
-        const isOfHold =
-          comparesToken(command) || trace.commands.some((read) => isOwnerCheck(read, effect.key));
+        const isOfHold = comparesToken(command) || followsOwnerComparison(command, effect.key, trace);
         return unpairedGroup(lockCall, { ...describe('release', lockCall), ...(isOfHold && { isOfHold }) });
       }),
   ];

@@ -18,6 +18,7 @@ import { majorsFor } from '../workspace/packages.js';
 import type { Model, OpenFile } from './interfaces.js';
 import { findKeyBuilder } from './host/key-builders.js';
 import { findCrossFileFacts, findDataKeys } from './host/partners.js';
+import { findReleasesByCallers } from './helpers/handovers.js';
 import { helpersReceivedBy } from './helpers/providers.js';
 import { createReceiverHost } from './host/receivers.js';
 import { findSeparatedByCallers } from './helpers/token-callers.js';
@@ -49,11 +50,9 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
     const confirmed = findConfirmedByCallers(model, file);
     const separatedByCallers = findSeparatedByCallers(file);
     const uncheckedInSections = findUncheckedInSections(file);
-    if (
-      !crossFile &&
-      dataKeys.size + confirmed.size + separatedByCallers.size + uncheckedInSections.size === 0
-    )
-      return localHost();
+    const releasesByCallers = findReleasesByCallers(file);
+    const found = [dataKeys, confirmed, separatedByCallers, uncheckedInSections, releasesByCallers];
+    if (!crossFile && found.every(({ size }) => size === 0)) return localHost();
     return {
       ...localHost(),
       ...(crossFile && { crossFile }),
@@ -61,6 +60,7 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
       isConfirmedByCaller: (site) => confirmed.has(site),
       separatedByCallers,
       uncheckedInSections,
+      releasesByCallers,
     };
   });
   const locks = tracked((): Locks => {

@@ -12,6 +12,7 @@ import {
   isFunction,
   isInErrorHandler,
   lastName,
+  unwrapExpression,
   type Node,
 } from '../../syntax.js';
 import { isMethodOfReply } from '../guesses/opaque-tests.js';
@@ -56,7 +57,9 @@ function mayFail(event: TraceEvent): boolean {
     use === 'kept' && (site.parent?.type === 'MemberExpression' || !scope.activation.fn?.async);
   if (use !== 'awaited' && (isSynchronous || !scope.run.settledAt.has(result.id))) return false;
   const method = methodOf(event);
-  const isAccessor = values.length === 0 && /^(?:(?:get|is|to)[A-Z_]|start$|size$)/.test(method);
+  // In `task.getHook()()`, the accessor only provides the function.
+  const isHook = site.type === 'CallExpression' && unwrapExpression(site.callee).type === 'CallExpression';
+  const isAccessor = !isHook && values.length === 0 && /^(?:(?:get|is|to)[A-Z_]|start$|size$)/.test(method);
   return !isAccessor && !method.startsWith('schedule');
 }
 

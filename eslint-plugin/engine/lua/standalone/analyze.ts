@@ -33,6 +33,8 @@ export interface ScriptAnalysis {
   /** Deletions, extensions and overwrites in source order, one for each key. */
   readonly effects: readonly ScriptEffect[];
   readonly acquisitions: readonly Pick<ScriptEffect, 'command' | 'key' | 'range'>[];
+  /** True if it also uses a key as a counter or a collection. */
+  readonly usesData: boolean;
 }
 
 const MAX_PATHS = 200;
@@ -48,6 +50,7 @@ export const analyzeScript = memoizeByName((text): ScriptAnalysis => {
       errors: [{ kind: 'syntax', detail: parse.message, range: [parse.offset, parse.offset] }],
       effects: [],
       acquisitions: [],
+      usesData: false,
     };
   const paths = explorePaths(parse.chunk, text);
   const mutations = paths.flatMap((path) => path.mutations).sort((a, b) => a.range[0] - b.range[0]);
@@ -90,7 +93,8 @@ export const analyzeScript = memoizeByName((text): ScriptAnalysis => {
     });
   }
   const errors = new Map(paths.flatMap((path) => path.errors).map((error) => [error.range[0], error]));
-  return { parsed: true, errors: [...errors.values()], effects, acquisitions };
+  const usesData = paths.some((path) => path.dataKeys.size > 0);
+  return { parsed: true, errors: [...errors.values()], effects, acquisitions, usesData };
 }, MAX_CACHED_SCRIPTS);
 
 const isWrite = ({ command }: Mutation): boolean => commandSpec(command.toLowerCase())?.kind === 'write';

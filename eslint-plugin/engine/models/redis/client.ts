@@ -117,7 +117,10 @@ export class Clients {
       if (!callback && isPlain && returnsSynchronously(this.kindOf(call.self)))
         return this.sendAtOnce(sender);
       const opensTransaction = !batch && canonicalName(name) === 'watch' && isUsedAsTransaction(call.site);
-      return deliverReply(opensTransaction ? () => this.watch(sender, call) : sender, callback, call);
+      const reply = deliverReply(opensTransaction ? () => this.watch(sender, call) : sender, callback, call);
+      if (reply.kind === 'promise' && name === 'get' && packageOf(self) === null && !this.isKnownClient(self))
+        reply.mayBePlain = true;
+      return reply;
     }
     batch.queued.push(() => {
       const reply = sender();

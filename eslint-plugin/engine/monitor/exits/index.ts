@@ -10,7 +10,6 @@ import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
 import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
 import { siteIn, type Section } from '../../checkers/section/section.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { isHeartbeat } from '../../classify/behaviour.js';
 import { hasSameCalls, locateEvent, runsAtExit } from '../../explore/call-stack.js';
 import { actsOn, initialValue } from '../../explore/commands.js';
 import { catchAround } from '../../explore/failures.js';
@@ -32,6 +31,7 @@ import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.js';
 import type { Invariant, Outcome, Request } from '../invariant.js';
 import { findFailedRelease, findMismatch } from '../releases.js';
 import { isAlwaysReleasedAfter } from './certain-release.js';
+import { listCleanUps } from './clean-up.js';
 import {
   assumesEmptyId,
   contradictsAcquire,
@@ -39,6 +39,7 @@ import {
   explainKeptKeyAfterFailure,
 } from './kept-keys.js';
 import { localSiteOf, runExits, type ExitRun } from './run-exits.js';
+import { describeAbandonedLock, isRenewedDuringWork } from './unreleased.js';
 
 export const everyExitReleases: Invariant = (request) => {
   const { main, paths, distinctSections, neighbours } = request;
@@ -57,7 +58,11 @@ export const everyExitReleases: Invariant = (request) => {
     const early = runExits(path, listKnownRuns(path, neighbours)).flatMap((run) => judgeExit(run, path));
     // The repair of an early exit is a `finally`, which covers failures too.
     const isReported = early.some((outcome) => 'report' in outcome && outcome.report);
-    return [...early, ...(isReported ? [] : judgeFailures(path)), { basis: 'exitsReleased', path }];
+    return [
+      ...early,
+      ...(isReported ? [] : [...judgeFailures(path), ...judgeCleanUps(path)]),
+      { basis: 'exitsReleased', path },
+    ];
   });
 };
 
@@ -139,6 +144,23 @@ function judgeFailures(path: Section): Outcome[] {
   return chosen.flatMap((call) => judgeFailure(call, path, isOfOtherFile));
 }
 
+/** A failure in the `finally` skips the release too. Without other work, `judgeFailures` has made these calls fail. */
+function judgeCleanUps(path: Section): Outcome[] {
+  const { baselineTrace, owner, skips } = path;
+  const cleanUps = listCleanUps(path).slice(0, MAX_FAILING_CALLS);
+  if (cleanUps.length === 0 || listFallibleCalls(path).every((call) => isInCleanUp(call, path))) return [];
+  const isOfOtherFile = !!owner?.fn && !contains(baselineTrace.context.program, owner.fn);
+  return cleanUps.flatMap(({ call, site, isOwn }): Outcome[] =>
+    isOwn && !isOfOtherFile && !skips.has('throwsLocked')
+      ? judgeFailure(call, path, false).map((outcome) =>
+          'report' in outcome && outcome.report?.defect === 'throwsLocked'
+            ? { ...outcome, report: { ...outcome.report, site: localSiteOf(site, path) } }
+            : outcome,
+        )
+      : [{ basis: 'cleanUpSucceeds', path, site: localSiteOf(site, path) }],
+  );
+}
+
 const tryAround = (node: Node): Node | undefined =>
   ancestorsOf(node).find(({ type }) => type === 'TryStatement');
 
@@ -198,6 +220,8 @@ function judgeOpenSection({ main: path, paths, neighbours }: Request): Outcome[]
   }
   const recipient = findRecipient(path);
   if (recipient) return [{ gap: 'handoverNotFollowed', path, site: localSite(locateEvent(recipient)) }];
+  const abandoned = describeAbandonedLock(path);
+  if (abandoned) return [{ gap: 'endsHeld', path, report: abandoned }];
   return baselineTrace.run.isTruncated || expectsRelease(path) ? [] : [{ basis: 'leftToExpire', path }];
 }
 
@@ -232,8 +256,12 @@ function losesToken(path: Section, main: Section): boolean {
   );
 }
 
-/** A key is not meant to expire if a timer keeps it alive, or if its function calls a release that then deletes nothing. */
-function expectsRelease({ baselineTrace: { commands }, keyState, uses }: Section): boolean {
+/** A key is not meant to expire if it is renewed, or if its function calls a release that then deletes nothing. */
+function expectsRelease(path: Section): boolean {
+  const {
+    baselineTrace: { commands },
+    keyState,
+  } = path;
   const { fn, module } = keyState.acquire.activation;
   const deletes = commands.filter(({ effects }) => effects.some(({ kind }) => kind === 'delete'));
   const isIdleRelease = (call: Node): boolean =>
@@ -241,7 +269,9 @@ function expectsRelease({ baselineTrace: { commands }, keyState, uses }: Section
     call.callee.type === 'Identifier' &&
     isReleaseName(call.callee.name) &&
     !deletes.some(({ callStack }) => callStack.includes(call));
-  return uses.some(isHeartbeat) || (!!fn && nodesWithin(fn, scanOf(module).releaseCalls).some(isIdleRelease));
+  return (
+    isRenewedDuringWork(path) || (!!fn && nodesWithin(fn, scanOf(module).releaseCalls).some(isIdleRelease))
+  );
 }
 
 /** False if the request makes a token and gives it to no other code. */

@@ -6,14 +6,24 @@ import { callsBelow } from '../../explore/call-stack.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { settledResult } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
-import { isFlippedIn, listTestsOf } from '../../explore/trace-queries.js';
+import { isFlippedIn, isSettled, listTestsOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import { withoutConversions } from '../../interpreter/operators.js';
-import { concat, isCallResult, isUndefined, leavesOf, truth, type Value } from '../../interpreter/values.js';
+import {
+  concat,
+  derivesFrom,
+  isCallResult,
+  isUndefined,
+  leavesOf,
+  truth,
+  type Value,
+} from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
 import { runContended } from '../../lock/contended-run.js';
-import { listVariableParts } from '../../lock/stored-value.js';
+import { listHandovers } from '../../lock/handovers.js';
+import { containsFreshRandom, isMadeOfInputs, listVariableParts } from '../../lock/stored-value.js';
 import { commandsWith } from '../../lock/uses.js';
+import { workUnder } from '../../lock/work.js';
 import { someInput } from '../../models/databases/queries.js';
 import type { Effect, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, type Node } from '../../syntax.js';
@@ -65,7 +75,9 @@ export function explainKeptKey(
   section: Section,
 ): AssumptionName | null {
   if ((exit && isKeptOnSuccess(trace, exit, section)) || storesResult(trace, held)) return 'keptOnPurpose';
-  return isLeftToCaller(trace, held, section) ? 'callerReleases' : null;
+  return isLeftToCaller(trace, held, section) || (exit && isHandedOver(trace, held, exit, section))
+    ? 'callerReleases'
+    : null;
 }
 
 /** As `explainKeptKey`, for a run in which the work has failed. */
@@ -125,6 +137,36 @@ function isLeftToCaller(trace: Trace, left: KeyState, section: Section): boolean
     signalsOwnership ||
     (!!held && returnsChosenKey(held.result, left, section)) ||
     isOwnershipPassedOn(trace, left, section.release)
+  );
+}
+
+/**
+ * True if the caller's arguments make the function return before any work, and the project's callers then release. Without the callback
+ * that is its work, the function plainly only acquires, so then it is enough that one of them does, or that none is known.
+ */
+function isHandedOver(trace: Trace, held: KeyState, exit: Node, section: Section): boolean {
+  const { baselineTrace, keyState, owner, release, traces } = section;
+  const { context } = baselineTrace;
+  if (context.hasThreads || exit.type !== 'ReturnStatement' || !release) return false;
+  const releases = [
+    ...traces.flatMap(listHandovers).flatMap((each) => (each.exit === exit ? each.isReleased : [])),
+    ...((contains(context.program, exit) ? context.releasesByCallers?.get(exit.range[0]) : null) ?? []),
+  ];
+  const choices = trace.run.branches.filter((branch) => isFlippedIn(baselineTrace, branch));
+  if (choices.length === 0 || workUnder(held, trace).some(isSettled)) return false;
+  const callbacks = workUnder(keyState, baselineTrace, release).flatMap(({ callee }) =>
+    callee && isMadeOfInputs(callee) ? callee : [],
+  );
+  const lacksCallback = choices.some(({ condition }) =>
+    callbacks.some((each) => derivesFrom(condition, each)),
+  );
+  // A caller needs a function that releases, and no token that only this call knows.
+  const offersRelease = callsBelow(owner, release).length > 0 && !containsFreshRandom(held.value);
+  if (lacksCallback && offersRelease) return releases.length === 0 || releases.includes(true);
+  return (
+    choices.every(({ condition }) => isMadeOfInputs(condition)) &&
+    releases.length > 0 &&
+    !releases.includes(false)
   );
 }
 

@@ -1,7 +1,7 @@
 /** Finds the release by which an owner means to give a key up, if it leaves that key in place. */
 import { explainFailure } from '../../checkers/releases/idle-release.js';
 import type { Section } from '../../checkers/section/section.js';
-import { findIdleScript, isBlankKey, type LaterRequest } from '../../classify/later-requests.js';
+import { findIdleScript, guessesKey, isBlankKey, type LaterRequest } from '../../classify/later-requests.js';
 import { comparesToken } from '../../explore/commands.js';
 import { localSite } from '../../explore/sites.js';
 import { isArgument } from '../../interpreter/approximations.js';
@@ -59,6 +59,8 @@ export function describeFailedRelease(
   const fault = explainFailure(release, keyState);
   const isOfScript = ['deletesNothing', 'namesOtherKey', 'skipsDelete'].includes(fault.kind);
   const local = localSite(release);
+  if (fault.kind === 'deletesNothing' && guessesKey(release, keyState))
+    return { gap: 'releaseNotFollowed', path, site: local };
   const acquire = localSite(path.keyState.acquire);
   const details = { acquire, release: local, counterpart: counterpart ?? local, fault };
   const site = isOfScript && !counterpart ? release.site : local;

@@ -9,6 +9,7 @@ import { keyOnPath } from '../../lock/key-on-path.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import { causes, type Command } from '../../models/redis/server.js';
 import { isFunction } from '../../syntax.js';
+import { mayBeReleased } from '../exits/unreleased.js';
 import type { Outcome } from '../invariant.js';
 import { findMismatch } from '../releases.js';
 import { judgeSuccessor } from '../spares-successor.js';
@@ -26,7 +27,7 @@ export function resignationFreesKey({ path, own, stops }: Leadership): Outcome[]
   if (path.release) return [{ basis: 'keptOnPurpose', path }];
   const { program } = path.baselineTrace.context;
   const unsent = stops.length > 0 && findUnsentRelease(program, path.traces);
-  if (!unsent) return [{ basis: 'callerReleases', path }];
+  if (!unsent) return [{ basis: mayBeReleased(path) ? 'callerReleases' : 'leftToExpire', path }];
   const report = isNeverMentioned(unsent, program)
     ? describeOrder(path, { defect: 'neverReleased', site: localSite(path.keyState.acquire) })
     : undefined;

@@ -4,6 +4,8 @@ import { isLibrary, type Lineage, type Owner, type ReceiverHost } from 'lockproo
 import { propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
+import { mayReject } from '../../semantic/effects/rejections.js';
+import { isMemoryStore } from '../../semantic/redis/memory-stores.js';
 import { declaredProperty } from '../../semantic/resolution/members.js';
 import { isClass, membersOf } from '../../semantic/syntax/ast.js';
 import { supertypesOf } from '../../semantic/types/contracts.js';
@@ -50,6 +52,8 @@ export const createReceiverHost = (model: Model): ReceiverHost => ({
       describeOwner(owner, receiver),
     );
   },
+  isMemoryStore: (receiver, method) => readsImports(receiver) && isMemoryStore(receiver, method),
+  mayReject: (call) => (call.type === 'CallExpression' && readsImports(call) ? mayReject(call) : null),
   areDifferentKeys,
   isSentForOtherKeys,
   resemblesHelper(callee) {
@@ -75,6 +79,8 @@ function isOpen(callee: Node): boolean {
 /** A node that the engine synthesized has none. */
 const declaredValuesOf = (receiver: Node): Definition[] =>
   findFile(receiver) ? valuesOf(receiver, reachOf(receiver)) : [];
+
+const readsImports = (node: Node): boolean => !!findFile(node)?.settings.imports;
 
 const reachOf = (node: Node): Reach => (fileOf(node).settings.imports ? RECEIVERS : FILE);
 

@@ -4,19 +4,26 @@ import { isReleaseName } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../../locks/index.js';
 import { qualifiedNameOf } from '../../semantic/effects/built-ins.js';
 import { targetOf } from '../../semantic/resolution/definitions.js';
+import { referencesTo } from '../../semantic/resolution/references.js';
 import { calleeName, unwrap } from '../../semantic/syntax/ast.js';
 import { readsOfName } from '../../semantic/syntax/variables.js';
 import type { Node } from '../../support/types.js';
 import type { OpenFile } from '../interfaces.js';
 import { isHarmlessCall } from '../key-search/escapes.js';
 
-export function findUseOfHandle(file: OpenFile, { releases, commands: [first] }: FileLock): Node | undefined {
+export function findUseOfHandle(
+  file: OpenFile,
+  { releases, lifetime, commands: [first] }: FileLock,
+): Node | undefined {
   if (releases.length > 0 || !first?.command.library || file.language) return undefined;
   // Each call on the way to the acquire may yield the handle, or pass it to a Node-style callback.
   const handles = new Set(first.command.callStack.flatMap((call) => [call, ...readsInCallback(call, 1)]));
   for (const handle of handles) {
     const consumer = consumerOf(handle);
-    if (consumer && mayRelease(consumer, handle, file)) return handle;
+    // A leader has to store its handle in order to renew it, so there the reads of that property decide.
+    if (lifetime === 'leadership' && consumer?.type === 'AssignmentExpression')
+      for (const read of referencesTo(consumer.right)) handles.add(read);
+    else if (consumer && mayRelease(consumer, handle, file)) return handle;
     for (const copy of consumer ? listCopies(consumer) : []) handles.add(copy);
   }
   return undefined;

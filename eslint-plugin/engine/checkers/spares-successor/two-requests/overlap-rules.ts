@@ -133,11 +133,10 @@ function keyOfObject(run: ForcedOverlap): Caveat | null {
   const { lock, call, repeats } = run;
   const { key } = lock.keyState;
   const owner = classOf(call.self);
-  const isKeyCaptured = somePart(
-    key,
-    (part) => isParameter(part) || (part.kind === 'unknown' && part.origin === 'field'),
-    inputsOf,
-  );
+  const isOfObject = (part: Value): boolean =>
+    part.kind === 'unknown' &&
+    (part.origin === 'field' || (part.origin === 'result' && part.from[0] === call.self));
+  const isKeyCaptured = somePart(key, (part) => isParameter(part) || isOfObject(part), inputsOf);
   const isService = isKeyCaptured && !!owner && !outlivesCall(run) && !runsCallersWork(lock);
   // A service that goes through a list of keys outlives a request; one that has a single key may not.
   if (isService) return somePart(key, isListItem, inputsOf) ? null : 'overlapNotFollowed';

@@ -39,6 +39,7 @@ import {
 } from '../../../project/description/tests/frameworks.js';
 import { isUse, sharedFactoryOf } from '../../../project/description/tests/shared-factories.js';
 import {
+  listSpies,
   membersNamed,
   nodesNamed,
   siblingOf,
@@ -49,6 +50,7 @@ import type { Suite } from '../../../project/description/tests/suite.js';
 import {
   followImports,
   isEntry,
+  isUsedByApplication,
   listManualMocks,
   moduleMockedBy,
   packageFolderOf,
@@ -102,9 +104,24 @@ export const listStandIns = (suite: Suite, call: CallExpression, name: string): 
       const modules = listModulesMockedWith(suite, member);
       if (!modules.some((module) => providesReceiver(module, call)) && replacesSender(suite, member, call))
         return false;
+      if (modules.length === 0 && isOtherBackend(suite, member, call)) return false;
       if (modules.length === 0 || !originOf(call).isComplete) return true;
       return modules.some((module) => providesReceiver(module, call));
     });
+
+/** True in a store that the application ships beside Redis, if the receiver is made elsewhere and the suite does not replace it. */
+function isOtherBackend(suite: Suite, member: Member, call: CallExpression): boolean {
+  const name = propertyName(calledOn(call) ?? call.callee);
+  const { files, isComplete } = originOf(call);
+  return (
+    isComplete &&
+    !files.has(fileOf(member).path) &&
+    isUsedByApplication(member) &&
+    name !== null &&
+    listSpies(suite, name).length === 0 &&
+    !nodesNamed(suite, name).some(({ type }) => type === 'Property')
+  );
+}
 
 /** False for the `del` of `{ list, create, del }`: its object has further methods, but no other command of Redis. */
 function mayBeOfClient(member: Member): boolean {

@@ -1,12 +1,12 @@
 /** Reads one place that a key reaches: as a command on the lock, as harmless, or as unexplained. */
 import type { Effect } from 'lockproof-engine';
-import { commandSpec } from 'lockproof-engine/commands';
+import { commandSpec, namesCollection } from 'lockproof-engine/commands';
 import { listActs, type FileLock, type LockCall } from '../../../locks/index.js';
 import type { OpenFile } from '../../interfaces.js';
 import type { UseFact } from '../../records/index.js';
 import { calledOn, calleeName, wrapped } from '../../../semantic/syntax/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { commandName, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { implementationsOf } from '../../../semantic/resolution/targets.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -35,6 +35,7 @@ import { callersOf } from '../../../semantic/resolution/references.js';
 import { describeReader, worstOf } from './readers.js';
 import { describeCommand } from './roles.js';
 import { isCollection, libraryOf } from '../../../semantic/redis/clients.js';
+import { isMemoryStore } from '../../../semantic/redis/memory-stores.js';
 import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
 import { isKeptLeaseCall } from '../../../semantic/redis/runtime-calls.js';
 import { callsMissingExport } from '../../../semantic/resolution/missing-exports.js';
@@ -64,6 +65,17 @@ function leavesKeyAlone(call: CallExpression): boolean {
   return STRING_TESTS.test(name) || (name === 'replace' && isComputed && !isForeign);
 }
 
+/** True for a call that cannot meet the lock: one on a store in memory, or a command that needs a collection where the lock is a string. */
+function reachesOtherStore(key: Node, call: CallExpression, { commands }: FileLock): boolean {
+  const [name, receiver] = [calleeName(call) ?? '', calledOn(call)];
+  const isString = commands.every(({ command }) => !command.onField && command.library === null);
+  const position = call.arguments.findIndex((argument) => argument === key);
+  return (
+    !!receiver &&
+    ((isString && namesCollection(commandName(name), position)) || isMemoryStore(receiver, name))
+  );
+}
+
 const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
 /** @param sent what a run saw the command do. A wrapper may build its options, so that only a run shows an acquire. */
@@ -82,6 +94,7 @@ export function readSink(
     return isDistinctive && sender.arguments[1] === node ? 'notFollowed' : null;
   if (
     leavesKeyAlone(sender) ||
+    reachesOtherStore(node, sender, lock) ||
     sender.parent.type === 'Decorator' ||
     isLibraryAcquire(sender) ||
     isKeptLeaseCall(sender) ||

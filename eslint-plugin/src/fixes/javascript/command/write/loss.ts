@@ -23,7 +23,6 @@ import {
 import { writeWarning } from '../../text/logger.js';
 import type { Names } from '../../text/names.js';
 import { mayLackPromise } from '../channel.js';
-import { findAwaitingStatement } from '../match/reply.js';
 import type { WorkFailure } from '../match/work-failure.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 

@@ -1,0 +1,70 @@
+/** Tells a lock that is meant to expire from one whose release is missing. */
+import { isHeartbeat } from '../../classify/behaviour.js';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
+import type { Report } from '../../checkers/context.js';
+import { carriesLock } from '../../checkers/exits/handover.js';
+import { describeOrder, siteIn, type Section } from '../../checkers/section/section.js';
+import { callStack, commonCall, locateEvent } from '../../explore/call-stack.js';
+import { listUnreached } from '../../explore/path.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
+import { isSettled } from '../../explore/trace-queries.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import type { Value } from '../../interpreter/values.js';
+import { compareKeys, readKey } from '../../lock/key.js';
+import { runContended } from '../../lock/contended-run.js';
+import { listAcquisitions, mutationsOf } from '../../lock/key-on-path.js';
+import { hasEffect, listUses, triesToRelease } from '../../lock/uses.js';
+import { workUnder } from '../../lock/work.js';
+import type { KeyState } from '../../models/redis/server.js';
+
+/** True if the holder keeps the key alive while it works: by a timer, or between two steps. A cool-down is set once. */
+export function isRenewedDuringWork(path: Section): boolean {
+  const { events } = path.baselineTrace;
+  const work = listSettledWork(path).map((event) => events.indexOf(event));
+  const isBetweenSteps = (index: number): boolean =>
+    work.some((start) => start < index) && work.some((start) => start > index);
+  return mutationsOf(path).some(
+    (use) => isHeartbeat(use) || (hasEffect(use, 'extend') && isBetweenSteps(use.command.eventIndex)),
+  );
+}
+
+const listSettledWork = ({ keyState, baselineTrace }: Section): TraceEvent[] =>
+  workUnder(keyState, baselineTrace).filter(isSettled);
+
+/** The finding for a request that renews its lock until its work is over, and then leaves it to expire. */
+export function describeAbandonedLock(path: Section): Report | undefined {
+  const { baselineTrace, keyState } = path;
+  const { run, context, stepResults } = baselineTrace;
+  const isOver = run.activeIntervals.size === 0 && !run.isStuck && stepResults.every(({ threw }) => !threw);
+  const work = listSettledWork(path).at(-1);
+  if (context.hasThreads || !work || !isOver || !isRenewedDuringWork(path) || mayBeReleased(path))
+    return undefined;
+  const site = siteIn(commonCall(keyState.acquire, locateEvent(work)), keyState.acquire);
+  return runContended(path).changesBehaviour
+    ? describeOrder(path, { defect: 'neverReleased', site }, { acquire: site })
+    : undefined;
+}
+
+/** True if the project has a release that may be this lock's, or the lock reaches a caller or unread code. */
+export function mayBeReleased(path: Section): boolean {
+  const { baselineTrace, keyState, traces } = path;
+  const { crossFile, isConfirmedByCaller } = baselineTrace.context;
+  const calls = callStack(keyState.acquire).flatMap(({ module }) => scanOf(module).releaseCalls);
+  return (
+    fileWithPattern(crossFile?.released, keyState.pattern) !== null ||
+    !!isConfirmedByCaller?.(keyState.acquire.site) ||
+    listUnreached(traces, calls).length > 0 ||
+    traces.some(({ commands }) =>
+      commands.flatMap(listUses).some((use) => triesToRelease(use) && mayNameKey(use.effect.key, keyState)),
+    ) ||
+    listAcquisitions(path).some(({ baselineTrace: trace, keyState: held }) =>
+      [
+        ...trace.stepResults.map(({ result }) => result),
+        ...trace.events.flatMap(({ kind, values }) => (kind === 'call' ? values : [])),
+      ].some((value) => carriesLock(value, held, trace)),
+    )
+  );
+}
+
+const mayNameKey = (key: Value, held: KeyState): boolean =>
+  compareKeys(held, readKey(key)).value !== 'different';

@@ -1,0 +1,55 @@
+/** Reads from the project's own code whether an awaited call can fail. */
+import {
+  ancestorsInFunction,
+  contains,
+  isFunction,
+  rejectionHandlerOf,
+  someOwnNode,
+} from 'lockproof-engine/syntax';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
+import { memoize } from '../memoize.js';
+import { IMPORTS } from '../reach.js';
+import { valuesOf } from '../resolution/definitions.js';
+import { calleeName, unwrap } from '../syntax/ast.js';
+import { resultsOf } from '../syntax/functions.js';
+import { qualifiedNameOf } from './built-ins.js';
+import { isLogCall, isNamedAsLog } from './logging.js';
+import { isPure } from './purity.js';
+
+/** Null if the callee is no function of the project. A logger counts as one that cannot fail. */
+export function mayReject(call: CallExpression): boolean | null {
+  if (isNamedAsLog(call) || isLogCall(call)) return false;
+  const targets = valuesOf(call.callee, IMPORTS).map(({ node }) => node);
+  const functions = targets.flatMap((node) => (node && isFunction(node) ? node : []));
+  if (functions.some((fn) => letsErrorOut(fn))) return true;
+  return functions.length > 0 && functions.length === targets.length ? false : null;
+}
+
+/** True if a function throws, or waits for a call that may fail, outside of a `try` that catches the error. */
+const letsErrorOut: (fn: FunctionNode) => boolean = memoize<FunctionNode, boolean>((fn) => {
+  const raises = (node: Node): boolean =>
+    node.type === 'ThrowStatement' || (node.type === 'AwaitExpression' && isFallible(node.argument));
+  // No `catch` sees the failure of a promise that is returned.
+  return (
+    resultsOf(fn).some((result) => !isAwaited(result) && isFallible(result)) ||
+    someOwnNode(fn.body, (node) => raises(node) && !isCaught(node))
+  );
+}, false);
+
+const isAwaited = (result: Node): boolean =>
+  result.type === 'AwaitExpression' || result.parent?.type === 'AwaitExpression';
+
+const NEVER_REJECT: ReadonlySet<string | null> = new Set(['Promise.allSettled', 'Promise.resolve']);
+
+function isFallible(promise: Node): boolean {
+  const call = unwrap(promise);
+  if (call.type !== 'CallExpression' || NEVER_REJECT.has(qualifiedNameOf(call.callee))) return false;
+  const handler = calleeName(call) === 'finally' ? undefined : rejectionHandlerOf(call);
+  if (handler) return isFunction(handler) && letsErrorOut(handler);
+  return mayReject(call) ?? !isPure(call);
+}
+
+const isCaught = (node: Node): boolean =>
+  ancestorsInFunction(node).some(
+    (outer) => outer.type === 'TryStatement' && !!outer.handler && contains(outer.block, node),
+  );
