@@ -2,7 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { judged, START } from './analyzed.js';
 
-const renewing = (work: string, { flag = 'isLost', onLoss = `${flag} = true` } = {}): string => `${START}
+const renewing = (
+  work: string,
+  { flag = 'isLost', onLoss = `${flag} = true` }: { flag?: string; onLoss?: string } = {},
+): string => `${START}
   export class Importer {
     async run(source, count, options) {
       const token = randomUUID();

@@ -74,7 +74,7 @@ function omitArgument(condition: Value, entry: FunctionNode): { name: string; ho
   )?.right;
   if (fallback && fallback.type !== 'Literal') return null;
   if (other?.kind !== 'constant') return { name, holds: !!fallback?.value };
-  return { name, holds: fallback ? fallback.value === other.value : !!isNullish(other) };
+  return { name, holds: fallback ? fallback.value === other.value : isNullish(other) === true };
 }
 
 /** True for `release(key, true)` and `release(key, { strict: true })`. */
