@@ -7,6 +7,7 @@ import { execute } from '../explore/execute.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { branchesToFlip } from '../explore/flips.js';
 import { callerNames, entryNames, selectOwnNames, wordsOf } from '../explore/names.js';
+import { isFromState } from '../explore/pairs.js';
 import { lastSegment, listUnreached } from '../explore/path.js';
 import { flipBranch } from '../explore/plan.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
@@ -77,9 +78,7 @@ export function* findPreheldKeys(
           command === accesses[0]?.command &&
           (isUnlock || command.library !== null || hasReleaseNames(command, key, trace)),
       );
-    const found = access
-      ? replayToMutation(trace, access)
-      : findLoneRelease(trace, unpaired, setHere.has('*'));
+    const found = access ? replayToMutation(trace, access) : findLoneRelease(trace, unpaired, setHere);
     if (!found) continue;
     if (mutationsOf(found).length > 0) yield found;
     if (!setHere.has(found.keyState.pattern)) yield* findOtherReleases(trace, found);
@@ -91,10 +90,17 @@ function replayToMutation(trace: Trace, access: Access): HeldKey | null {
   return !held || isMutated(held) ? held : (flipToMutation(held) ?? held);
 }
 
-function findLoneRelease(trace: Trace, accesses: readonly Access[], takesAnyKey: boolean): HeldKey | null {
-  for (const access of accesses.filter(({ command }) => mayStartRelease(command, trace))) {
+/** @param setHere the patterns that the file acquires. A key from state, such as `this.lease.key`, may be one of them. */
+function findLoneRelease(
+  trace: Trace,
+  accesses: readonly Access[],
+  setHere: ReadonlySet<string>,
+): HeldKey | null {
+  const mayBeLone = ({ command, key }: Access): boolean =>
+    mayStartRelease(command, trace) && (setHere.size === 0 || !isFromState(key));
+  for (const access of accesses.filter(mayBeLone)) {
     const held = replayToMutation(trace, access);
-    if (held && isLoneRelease(held, takesAnyKey)) return held;
+    if (held && isLoneRelease(held, setHere.has('*'))) return held;
   }
   return null;
 }

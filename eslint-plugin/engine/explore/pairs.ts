@@ -153,7 +153,7 @@ export function forwardsKey(step: Step, context: AnalysisContext): boolean {
 }
 
 /** True if a key comes from state that an earlier call left, such as `this.held.key`. */
-const isFromState = (key: Value): boolean =>
+export const isFromState = (key: Value): boolean =>
   key.kind === 'unknown' &&
   (key.origin === 'state' || (key.origin === 'member' && key.from.some(isFromState)));
 

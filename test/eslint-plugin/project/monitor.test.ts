@@ -241,7 +241,7 @@ describe('every exit releases, unless the lock has no release', () => {
     ],
     'clean-up ahead of the release': [
       project(`try { await load(id); } finally { await cranes.park(); ${FREE} }`),
-      'pass',
+      'pass; exits assumes cleanUpSucceeds',
     ],
   });
 });

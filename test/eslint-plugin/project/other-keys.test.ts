@@ -45,7 +45,11 @@ export async function readLockInfo(name, user) {
   const receipt = { 'a.js': reader('`lock:receipt:${id}`', OWNER) };
   reportsEach({
     'an old record': [{ 'a.js': reader('`info:${id}`', AGE) }, []],
-    'an old lock': [{ 'a.js': reader('`lock:${id}`', AGE) }, ['compareInClient']],
+    'an old lock, which is swept': [{ 'a.js': reader('`lock:${id}`', AGE) }, []],
+    'an old lock of its owner': [
+      { 'a.js': reader('`lock:${id}`', `${OWNER} && ${AGE}`) },
+      ['compareInClient'],
+    ],
     'a record that is written under a lock': [
       { 'a.js': reader('`info:${id}`', OWNER), 'b.js': writer('`info:${id}`') },
       [],

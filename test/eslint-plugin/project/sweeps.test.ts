@@ -58,6 +58,21 @@ export async function inspect(${parameters}) { ${body} }`,
   });
 });
 
+reportsEach({
+  'a sweep stays one if a blind renewal has taken the key back before it': [
+    {
+      'ship.js': `${START}export async function lock(id) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set('dock:lock:' + id, token, 'PX', 8000, 'NX'))) throw new Error('busy');
+  const timer = setInterval(() => redis.set('dock:lock:' + id, token, 'PX', 8000, 'XX').catch(console.warn), 2000);
+  return () => { clearInterval(timer); return redis.eval(UNLOCK, 1, 'dock:lock:' + id, token); };
+}
+export async function inspect(id) { const job = await db.find(id); if (Date.now() - job.startedAt > 60000) ${DEL} }`,
+    },
+    ['blindRenew'],
+  ],
+});
+
 describe('a clean-up that reads a first choice', () => {
   const verdictsWith = async (body: string): Promise<string[]> => {
     const { locks } = setUp({

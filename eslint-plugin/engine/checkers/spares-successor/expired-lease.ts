@@ -37,6 +37,7 @@ import { siteIn } from '../section/section.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { describeNonHolder } from './non-holder.js';
 import { replayWithoutCheck } from './owner-switch.js';
+import { sweepsKeys } from '../../lock/sweeps.js';
 import { tokenSourcesOf } from '../../lock/token-sources.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
@@ -170,6 +171,10 @@ const isTakeover = (use: KeyUse, { keyState: { acquire }, traces }: KeyContext):
 export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
   const { uses, report } = lock;
   const { command, effect } = use;
+  if (sweepsKeys(command, faultTrace)) {
+    lock.restOn('forcedChange', localSite(command));
+    return;
+  }
   // Behind `if (force)` the command is right, and the holder's call that asks for it is wrong.
   const acquire = findForceTest(command.site) && faultTrace.commands[lock.keyState.acquire.number];
   const site = acquire ? siteIn(commonCall(acquire, command), command) : blameSite(command, effect.key);

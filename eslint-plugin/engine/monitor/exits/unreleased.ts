@@ -3,6 +3,7 @@ import { isHeartbeat } from '../../classify/behaviour.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
 import type { Report } from '../../checkers/context.js';
 import { carriesLock } from '../../checkers/exits/handover.js';
+import { findMisdirectedRelease } from '../../checkers/releases/other-key.js';
 import { describeOrder, siteIn, type Section } from '../../checkers/section/section.js';
 import { callStack, commonCall, locateEvent } from '../../explore/call-stack.js';
 import { listUnreached } from '../../explore/path.js';
@@ -16,6 +17,7 @@ import { listAcquisitions, mutationsOf } from '../../lock/key-on-path.js';
 import { hasEffect, listUses, triesToRelease } from '../../lock/uses.js';
 import { workUnder } from '../../lock/work.js';
 import type { KeyState } from '../../models/redis/server.js';
+import { findFailedRelease } from '../releases.js';
 
 /** True if the holder keeps the key alive while it works: by a timer, or between two steps. A cool-down is set once. */
 export function isRenewedDuringWork(path: Section): boolean {
@@ -45,7 +47,7 @@ export function describeAbandonedLock(path: Section): Report | undefined {
     : undefined;
 }
 
-/** True if the project has a release that may be this lock's, or the lock reaches a caller or unread code. */
+/** True if the project has a release that may be meant for this lock, even one that fails, or the lock reaches a caller or unread code. */
 export function mayBeReleased(path: Section): boolean {
   const { baselineTrace, keyState, traces } = path;
   const { crossFile, isConfirmedByCaller } = baselineTrace.context;
@@ -54,6 +56,8 @@ export function mayBeReleased(path: Section): boolean {
     fileWithPattern(crossFile?.released, keyState.pattern) !== null ||
     !!isConfirmedByCaller?.(keyState.acquire.site) ||
     listUnreached(traces, calls).length > 0 ||
+    !!findFailedRelease(path) ||
+    !!findMisdirectedRelease(path, new Set()) ||
     traces.some(({ commands }) =>
       commands.flatMap(listUses).some((use) => triesToRelease(use) && mayNameKey(use.effect.key, keyState)),
     ) ||
