@@ -1,5 +1,6 @@
 /** Tells a file's header comments from the comments of its first statement. */
 import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
+import { specifierOf } from './syntax.js';
 
 /** Directives that apply to the next line, and so must stay directly above it. */
 export const OF_NEXT_LINE =
@@ -20,9 +21,9 @@ export function startWithOwnComments(sourceCode: SourceCode, first: Node): numbe
   let start: Node | TSESTree.Comment = firstDecorator(first) ?? first;
   const comments = sourceCode.getCommentsBefore(start);
   const adjacent = adjacentTo(start, comments);
-  const header = comments.length > adjacent.length;
+  const header = comments.some((one) => !adjacent.includes(one) && (one.type as string) !== 'Shebang');
   for (const comment of adjacent) {
-    if (!isOwn(comment, header)) break;
+    if (!isOwn(comment, header, first)) break;
     start = comment;
   }
   return start.range[0];
@@ -49,11 +50,12 @@ function adjacentTo(node: Node, comments: readonly TSESTree.Comment[]): TSESTree
   return found;
 }
 
-/** A leading comment is a file header, unless it is JSDoc or follows a header and a blank line. */
-function isOwn({ type, value }: TSESTree.Comment, belowHeader: boolean): boolean {
+/** A leading comment is a file header, unless it is JSDoc or follows a header and a blank line. An import has no JSDoc. */
+function isOwn({ type, value }: TSESTree.Comment, belowHeader: boolean, statement: Node): boolean {
   if (OF_NEXT_LINE.test(value)) return true;
   if (OF_FILE.test(value)) return false;
-  return belowHeader || ((type as string) === 'Block' && value.startsWith('*'));
+  const isBlock = (type as string) === 'Block';
+  return specifierOf(statement) ? belowHeader && !isBlock : belowHeader || (isBlock && value.startsWith('*'));
 }
 
 /** In `@decorated export class`, the decorators precede the export's range. */

@@ -14,7 +14,7 @@ export interface ImportPlace {
   needsSemicolon: boolean;
 }
 
-/** Below the last import or leading require of its group, else below the directives, else above the first statement. */
+/** Below the last import or leading require of its group, else below the directives and the file's header. */
 export function placeFor(
   sourceCode: SourceCode,
   { syntax, source }: { syntax: Syntax; source: string },
@@ -23,7 +23,13 @@ export function placeFor(
   const program = sourceCode.ast;
   const newline = newlineOf(sourceCode);
   const loads = syntax === 'require' ? listLeadingRequires(program, usedAt) : program.body.filter(isImport);
-  const neighbour = findNeighbour(program, loads, source) ?? program.body.findLast(isDirective);
+  const first = program.body.find((statement) => !isDirective(statement));
+  const start = first && startWithOwnComments(sourceCode, first);
+  const directive = program.body.findLast(isDirective);
+  const hasHeader = (first ? sourceCode.getCommentsBefore(first) : []).some(
+    ({ loc, range }) => loc.start.line > (directive?.loc.end.line ?? 0) && range[0] < (start ?? 0),
+  );
+  const neighbour = findNeighbour(program, loads, source) ?? (hasHeader ? undefined : directive);
   if (neighbour) {
     const lineEnd = endOfLine(sourceCode, neighbour.range[1]);
     return {
@@ -33,11 +39,14 @@ export function placeFor(
       needsSemicolon: lineEnd === null || continuesStatement(sourceCode.getTokenAfter(neighbour)),
     };
   }
-  const [first] = program.body;
-  if (first) {
-    const at = startWithOwnComments(sourceCode, first);
-    const after = newline + indentAt(sourceCode, at);
-    return { at, before: '', after, needsSemicolon: continuesStatement(sourceCode.getFirstToken(first)) };
+  if (first && start !== undefined) {
+    const after = newline + indentAt(sourceCode, start);
+    return {
+      at: start,
+      before: '',
+      after,
+      needsSemicolon: continuesStatement(sourceCode.getFirstToken(first)),
+    };
   }
   const at = program.range[1];
   const before = /(?:^|[\r\n])[^\S\r\n]*$/.test(sourceCode.text.slice(0, at)) ? '' : newline;
