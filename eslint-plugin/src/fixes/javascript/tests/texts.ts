@@ -18,6 +18,10 @@ export const TEST_CHANGES = {
     en: "A test's mock of the client now answers the new script, through `answerLockScripts`",
     zh: '测试中客户端的 mock 现在通过 `answerLockScripts` 应答新的脚本',
   },
+  stubLacksMethod: {
+    en: 'This test will fail: add `{{name}}` to its stub',
+    zh: '这个测试会失败：请给它的桩加上 `{{name}}`',
+  },
   stubUpdated: {
     en: "A test's stub of the wrapper now has the new method, which calls the old stub",
     zh: '测试中封装对象的桩现在有了新方法，它会调用原来的桩',

@@ -48,9 +48,14 @@ export function listWrapperDoubts(
   const stubs: Node[] = members.length > 0 ? members : spies;
   if (replacement === null || stubs.length === 0) return [caveatAt('testExpectsCall', first)];
   return stubs.flatMap((stub): Caveat | [] => {
-    const edits = isMember(stub) ? extendStub(stub, replacement, use) : null;
+    // The fix drops an owner check, which the test may expect.
+    const edits = isMember(stub) && !use.guard ? extendStub(stub, replacement, use) : null;
     if (edits?.length === 0) return [];
-    return caveatAtStub('testExpectsCall', stub, edits);
+    const lacksMethod = isMember(stub) && !siblingOf(stub, replacement);
+    return {
+      ...caveatAtStub(lacksMethod ? 'stubLacksMethod' : 'testExpectsCall', stub, edits),
+      name: replacement,
+    };
   });
 }
 
@@ -70,9 +75,8 @@ function selectStubs(members: Member[], { call }: ChangedUse): Member[] {
   return alike.length > 0 ? alike : members;
 }
 
-/** The wrapper's method that the fix calls instead. Null if the fix goes round the wrapper, or drops an owner check that a test may expect. */
+/** The wrapper's method that the fix calls instead. Null if the fix goes round the wrapper. */
 function findReplacement(use: ChangedUse): string | null {
-  if (use.guard) return null;
   const own = isDropped(use.call) ? matchOwnRelease(use) : null;
   return own?.name ?? (findClientText(use) === null ? `${calleeName(use.call) ?? ''}${OWNER_SUFFIX}` : null);
 }
