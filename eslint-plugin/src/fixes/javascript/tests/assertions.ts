@@ -28,7 +28,7 @@ import {
 } from '../../../project/description/tests/stubs.js';
 import type { Suite } from '../../../project/description/tests/suite.js';
 
-const ANY_TOKEN = 'expect.any(String)';
+export const ANY_TOKEN = 'expect.any(String)';
 
 const describe = (change: Caveat['change'], node: Node, ...edits: DraftEdit[]): Caveat => ({
   change,
@@ -102,15 +102,11 @@ function repeatWithToken(stub: Node, matcher: CallExpression, addToken: DraftEdi
 }
 
 /**
- * The first place where tests depend on a function's arguments through its stub, under whatever name they hold that.
+ * The places where tests depend on a function's arguments through its stub, under whatever name they hold that.
  * @param position that of the new parameter
  */
-export const findSignatureUse = (
-  programs: Suite['programs'],
-  name: string,
-  position: number,
-): Node | undefined =>
-  listStubUses({ programs, withImporters: true }, name).find((use) => mayReadArgument(use, position))?.node;
+export const listSignatureUses = (programs: Suite['programs'], name: string, position: number): StubUse[] =>
+  listStubUses({ programs, withImporters: true }, name).filter((use) => mayReadArgument(use, position));
 
 const listAssertionsOn = (suite: Suite, call: CallExpression, position: number | null): StubUse[] =>
   stubNamesOf(call)

@@ -1,5 +1,6 @@
 /** Declares the token ahead of a request's sites, unless the acquire already stores a unique local constant. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
+import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { listPathIn } from '../ordering/work.js';
 import { isAcquire, type Site } from '../../../project/description/sites/index.js';
 import { helperAround } from '../../../project/description/sites/requests.js';
@@ -9,10 +10,11 @@ import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { activationOf, invocationOf, isInvocation } from '../../../semantic/syntax/functions.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { conditionsOf } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { nodesByName, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { firstCommonStatement } from '../../../semantic/syntax/statements.js';
 import { implementationsOf } from '../../../semantic/resolution/targets.js';
 import { asConstant, bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
+import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, Obstacle, tag } from '../../plan/draft.js';
 import { existingRef } from '../command/token-ref.js';
@@ -22,6 +24,16 @@ import type { Needs } from './move/starts.js';
 import { isRandomId, makesRandomId, writeToken, type TokenPlan } from './plan.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
+
+/** Beside an `accessToken` or a `refresh_token`, a bare `token` would be taken for one of those. */
+export const tokenNamesAt = (place: Node): [string, string] =>
+  namesOtherTokens(sourceOf(place).ast) ? ['lockToken', 'token'] : TOKEN_NAMES;
+
+const namesOtherTokens = once((program: Node) =>
+  [...nodesByName(program).keys()].some(
+    (name) => !!name && /^\w*(?:\wtoken|token\w\w)\w*$/i.test(name) && !hasLockWord(name),
+  ),
+);
 
 export type TokenDeclaration =
   | { readonly kind: 'kept'; readonly value: Node }
@@ -69,7 +81,7 @@ export function writeDeclaration(
 ): string {
   if (declaration.kind === 'kept') return existingRef(declaration.value, declaration.value).text;
   const { acquire, statement, scope, value, keeps } = declaration;
-  const name = plan.names.declare(scope, ...TOKEN_NAMES);
+  const name = plan.names.declare(scope, ...tokenNamesAt(scope));
   const old = value ?? (replacesValue ? (acquire.use.value ?? acquire.call) : null);
   const made = !old
     ? plan.names.randomToken(statement)

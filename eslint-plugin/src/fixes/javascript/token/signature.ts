@@ -1,5 +1,5 @@
 /** Checks a new required parameter, which a function's old callers would not survive. */
-import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { handlesFailure } from 'lockproof-engine';
 import {
@@ -28,12 +28,12 @@ import {
 import { statementOf } from '../../../semantic/syntax/statements.js';
 import { listMixedOverrides } from '../../../semantic/resolution/targets.js';
 import { readsOfName } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import type { CallExpression, FunctionNode, Node, Program } from '../../../support/types.js';
 import { isPublished } from '../../../workspace/manifests.js';
 import { weighReason } from '../../plan/concerns.js';
 import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../plan/draft.js';
 import { isPrivate } from '../../../project/description/private-members.js';
-import { findSignatureUse } from '../tests/assertions.js';
+import { listSignatureUses } from '../tests/assertions.js';
 import {
   findComputedCall,
   findOtherDeclaration,
@@ -46,6 +46,8 @@ import { matching } from '../../../workspace/text-facts.js';
 interface SignatureChange extends Omit<Input, 'option'> {
   /** True if the calls that may run another implementation pass the token already. */
   readonly isGiven?: boolean;
+  /** The assertions of tests that change along. */
+  readonly assertions?: readonly Node[];
 }
 
 /** Declines unless every caller is known, and returns a doubt for each that cannot be changed along. It searches the whole project. */
@@ -141,22 +143,25 @@ function toleratesChange(
 
 /** The first place in a test that calls, replaces or asserts on the function in a way that the change would break. */
 function findDependentTest(change: SignatureChange, changesCalls: boolean): Node | undefined {
-  const { fn } = change;
-  const project = projectOf(fn);
+  const { fn, assertions = [] } = change;
   const name = functionName(fn) ?? '';
   const breaks = (node: Node): boolean => {
     if (invocationOf(node)) return !changesCalls;
+    if (assertions.some((one) => contains(one, node))) return false;
     return assertsOnSignature(node) || (isStandIn(node) && standInBreaks(node, change));
   };
-  const tests = project
-    .filesContaining(name)
-    .filter((path) => project.isTest(path) && path !== fileOf(fn).path)
-    .flatMap((path) => openProgram(fn, path) ?? []);
+  const tests = listTestsNaming(fn);
   return (
     tests.flatMap(nodesIn).find((node) => propertyName(node) === name && breaks(node)) ??
-    findSignatureUse(tests, name, change.index)
+    listSignatureUses(tests, name, change.index).find(({ call }) => !call || !assertions.includes(call))?.node
   );
 }
+
+export const listTestsNaming = (fn: FunctionNode): Program[] =>
+  projectOf(fn)
+    .filesContaining(functionName(fn) ?? '')
+    .filter((path) => projectOf(fn).isTest(path) && path !== fileOf(fn).path)
+    .flatMap((path) => openProgram(fn, path) ?? []);
 
 /** Matchers of Jest, Vitest and Sinon that compare a mock's arguments. */
 const COMPARES_ARGUMENTS = /^(?:to\w*Called\w*With\w*|(?:always)?[cC]alled\w*With\w*)$/;

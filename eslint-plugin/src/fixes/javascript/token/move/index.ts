@@ -21,6 +21,7 @@ import { checkSignatures } from '../signature.js';
 import { isRandomId, isReturned } from '../plan.js';
 import type { SelectedLock } from '../selection.js';
 import { isInFallback, type Tightening } from '../tighten/match.js';
+import { matchReordering } from '../tighten/reorder.js';
 import { keepsCommand } from '../write.js';
 import { climbToStarts, findNestedAcquire, requestOf } from './callers.js';
 import { assertArgumentsStay, matchGivenWidening } from './ignored-token.js';
@@ -37,7 +38,7 @@ import { checkSingleMove, matchSharedOperand } from './single.js';
 import { matchSlot } from './slots.js';
 import { matchStarts, returnsStoredValue, type Needs } from './starts.js';
 import { matchWidening } from './widening.js';
-import { isNullable } from './write.js';
+import { isNullable, listPasses } from './write.js';
 
 /** How a helper takes a new token: required before or behind its optional parameters, or as an optional input. */
 type Parameter = 'early' | 'last' | 'optional';
@@ -46,7 +47,13 @@ export function planMove(lock: SelectedLock): Move {
   if (lock.request) return planWith('optional', lock);
   // A token reads best in front of the optional parameters. But it goes last if that could shift the arguments of a call that stays.
   const move = catchObstacle(() => planWith('early', lock));
-  return move instanceof Obstacle || move.doubts?.length ? planWith('last', lock) : move;
+  if (move instanceof Obstacle) return planWith('last', lock);
+  const { doubts = [] } = move;
+  const last = doubts.length > 0 ? planWith('last', lock) : move;
+  // A test that has to change either way is no reason.
+  const breaksSameTests =
+    doubts.every(({ change }) => change === 'testsSignature') && doubts.length === last.doubts?.length;
+  return breaksSameTests ? move : last;
 }
 
 export function planWith(parameter: Parameter, lock: SelectedLock): Move {
@@ -88,7 +95,14 @@ export function planWith(parameter: Parameter, lock: SelectedLock): Move {
   return {
     ...move,
     steps,
-    tightenings,
+    tightenings: tightenings.map(
+      (one) =>
+        matchReordering(
+          one,
+          lock.search,
+          listPasses(one, move).map(({ site }) => site.call),
+        ) ?? one,
+    ),
     slot,
     doubts: [...(slot ? [] : listReturnedValues(move)), ...doubts],
   };

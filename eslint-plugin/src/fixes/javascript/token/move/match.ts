@@ -15,6 +15,7 @@ import type { RefusedCaller } from '../../command/match/held.js';
 import type { TokenDeclaration } from '../declaration.js';
 import { findMarkedInput } from '../tighten/marker.js';
 import type { Tightening } from '../tighten/match.js';
+import type { Reordering } from '../tighten/reorder.js';
 import type { ExistingInput, InputFinder } from './inputs.js';
 import type { SlotChange } from './slots.js';
 import type { ReturnedToken } from './starts.js';
@@ -40,7 +41,7 @@ export interface Move {
   readonly steps: readonly Step[];
   readonly widenings: readonly Widening[];
   /** The optional inputs that every caller fills from now on. */
-  readonly tightenings?: readonly Tightening[];
+  readonly tightenings?: readonly (Reordering | Tightening)[];
   /** The inputs that would be among those, if some callers did not have to move later. */
   readonly deferred?: readonly Tightening[];
   /** The releases that a refused request would send too. */

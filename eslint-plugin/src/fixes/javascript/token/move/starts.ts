@@ -17,7 +17,7 @@ import { statementStartingWith } from '../../../../semantic/syntax/statements.js
 import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, Variable } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
-import { matchDeclaration, TOKEN_NAMES } from '../declaration.js';
+import { matchDeclaration, tokenNamesAt } from '../declaration.js';
 import type { ResultBinding } from '../result-binding.js';
 import type { InputFinder } from './inputs.js';
 import type { TokenSource } from './match.js';
@@ -64,7 +64,7 @@ function matchReturnedToken({ call }: Site, request: readonly Site[]): [Site, Re
     (one) => one.call !== call && !(isKept && holderOf(replyNode(one.call)) === holder),
   );
   if (stray) decline('noCommonScope', stray.call);
-  const binding: TokenBinding = { call, readers, holder: isKept ? holder : null, wanted: TOKEN_NAMES };
+  const binding: TokenBinding = { call, readers, holder: isKept ? holder : null, wanted: tokenNamesAt(call) };
   const isTestedByFlag = testsOf(call)
     .slice(1)
     .some(({ node }) => holderOf(node));

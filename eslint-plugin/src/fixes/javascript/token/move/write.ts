@@ -34,10 +34,11 @@ import {
   replace,
   replaceOperand,
 } from '../../text/edits.js';
-import { TOKEN_NAMES, writeDeclaration } from '../declaration.js';
+import { tokenNamesAt, writeDeclaration } from '../declaration.js';
 import { TokenPlan } from '../plan.js';
 import { bindResult } from '../result-binding.js';
 import { addMarker } from '../tighten/marker.js';
+import { writeReordering } from '../tighten/reorder.js';
 import { writeTightening } from '../tighten/write.js';
 import type { Move, Step, TokenSource } from './match.js';
 import { findFreedName, writeSlotChange } from './slots.js';
@@ -57,7 +58,9 @@ export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPla
   for (const { from } of steps) if (from.kind !== 'widening') nameToken(from);
   const declared = new Set<Declaration>();
   const edits = widenings.flatMap((widening) => widen(plan, move, widening, nameToken(widening), declared));
-  for (const step of steps) {
+  const reordered = tightenings.flatMap((one) => ('position' in one ? listPasses(one, move) : []));
+  const tokens = new Map(reordered.map(({ site, from }) => [site.call, nameToken(from)]));
+  for (const step of steps.filter((one) => !reordered.includes(one))) {
     const token = nameToken(step.from);
     if (step.kind === 'pass') edits.push(passInput(step.site.call, step.input, token));
     else if (step.kind === 'replace') edits.push(...writeOperand(step.operand, token, step.from, move));
@@ -65,7 +68,9 @@ export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPla
   }
   edits.push(
     ...(move.slot ? writeSlotChange(move.slot, plan, steps) : []),
-    ...tightenings.flatMap(writeTightening),
+    ...tightenings.flatMap((one) =>
+      'position' in one ? writeReordering(one, tokens) : writeTightening(one),
+    ),
     ...deferred.flatMap(({ fn, name }) => addMarker(fn, name)),
   );
   plan.edits.push(
@@ -106,7 +111,7 @@ function createNamer(
   });
 }
 
-const namesOf = ({ owner }: Widening): [string, string] => (owner ? [owner, 'owner'] : TOKEN_NAMES);
+const namesOf = ({ owner, fn }: Widening): [string, string] => (owner ? [owner, 'owner'] : tokenNamesAt(fn));
 
 /** True if a token may be null, as it is after a refusal. */
 export function isNullable(source: TokenSource, move: Move, seen = new Set<TokenSource>()): boolean {
@@ -117,7 +122,7 @@ export function isNullable(source: TokenSource, move: Move, seen = new Set<Token
   return listPasses(source, move).some(({ from }) => isNullable(from, move, seen));
 }
 
-const listPasses = ({ fn }: Widening, { steps }: Move): Step[] =>
+export const listPasses = ({ fn }: Input, { steps }: Move): Step[] =>
   steps.filter(({ site }) => site.inner?.helper?.fn === fn);
 
 /** True if a value is already the input that holds the token, perhaps with a fallback. */

@@ -20,8 +20,8 @@ import { onlyHandlesStub } from '../../../../project/description/tests/stubs.js'
 import { isNeverEmpty } from '../plan.js';
 import { findMarkedInput, listMarkedInputs } from './marker.js';
 import { isInFallback, matchTightening, type Tightening } from './match.js';
-import { moveTokenForward } from './reorder.js';
-import { removeFallbacks, writeTightening } from './write.js';
+import { matchReordering, writeReordering } from './reorder.js';
+import { writeTightening } from './write.js';
 
 /** The fixes for a report on the parameter of a marked helper. The better one also moves the token; the other edits no call. */
 export function tightenToken({ file, node: { parent } }: FixRequest): Draft[] {
@@ -29,10 +29,8 @@ export function tightenToken({ file, node: { parent } }: FixRequest): Draft[] {
   const tightening = input && matchUnusedFallback(input, searchFrom(file));
   if (!tightening) return [];
   const draft = draftTightenings([tightening]);
-  const moves = moveTokenForward(tightening, searchFrom(file));
-  return moves
-    ? [{ ...draft, edits: tag('support', [...removeFallbacks(tightening), ...moves]) }, draft]
-    : [draft];
+  const reordering = matchReordering(tightening, searchFrom(file));
+  return reordering ? [{ ...draft, edits: tag('support', writeReordering(reordering)) }, draft] : [draft];
 }
 
 /**
@@ -58,11 +56,15 @@ interface CallerSearch extends Search {
   readonly ignoresUnseen?: boolean;
 }
 
-const searchFrom = (file: OpenFile): Search => ({ reach: WITH_TESTS, record: new RouteRecord(file) });
+const searchFrom = (file: OpenFile): Search => ({
+  reach: WITH_TESTS,
+  record: new RouteRecord(file),
+  isInert: onlyHandlesStub,
+});
 
 /** Null while any call, in a test too, may pass no token. */
 function matchUnusedFallback(input: Input, search: CallerSearch): Tightening | null {
-  const isUnused = alwaysGetsToken(input, { ...search, isInert: onlyHandlesStub }, new Set());
+  const isUnused = alwaysGetsToken(input, search, new Set());
   return isUnused && !findOtherDeclaration(input.fn) ? matchTightening(input) : null;
 }
 
