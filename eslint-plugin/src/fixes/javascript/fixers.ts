@@ -125,7 +125,9 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   deleteAfterLost: { write: inTrace(({ reportedCall }) => removeDelete(reportedCall)) },
   deposedLeaderWorks: null,
   droppedRenewal: {
-    write: inTrace(({ reportedCall, finding }) => throwWhenLost(reportedCall.call, finding)),
+    write: inTrace(({ reportedCall, finding, lock }) =>
+      throwWhenLost(reportedCall.call, finding, lock.releases),
+    ),
   },
   earlyRelease: { write: ({ node }) => awaitWork(node) },
   endlessRenewal: {

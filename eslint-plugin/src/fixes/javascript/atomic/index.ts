@@ -176,7 +176,8 @@ function writeCheckFix(
   const edits = makeAtomic(plan, changed, token, {
     all: [],
     keepsRedisErrors: keepsRedisErrors || source === 'merged',
-    needsScript: source === 'parsedReply',
+    uses,
+    needsScript: source === 'parsedReply' ? 'luaForRecord' : null,
     read: helperCall ?? read.call,
     ...ifRefused,
   });

@@ -35,6 +35,7 @@ export const LUA_NOTES = {
     'nothing waits for the command, and lockproof would run its handlers later',
     '没有代码等待这条命令，而 lockproof 会让它的回调更晚执行',
   ),
+  luaForOtherCommand: because('another command of this lock needs a script', '这把锁的另一条命令需要脚本'),
   luaForRecord: because(
     'only the client can serialise the value that is compared',
     '只有客户端能序列化要比较的值',

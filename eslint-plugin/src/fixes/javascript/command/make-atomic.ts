@@ -1,9 +1,16 @@
 /** Makes one release or renewal atomic: matches its form, then writes it. */
-import { isAcquire } from '../../../project/description/sites/index.js';
+import { isAcquire, usesAt } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { textOf } from '../../../semantic/sources.js';
 import type { Node, Span } from '../../../support/types.js';
-import { tag, type Caveat, type DraftEdit, type Tag, type TaggedEdit } from '../../plan/draft.js';
+import {
+  tag,
+  unlessDeclined,
+  type Caveat,
+  type DraftEdit,
+  type Tag,
+  type TaggedEdit,
+} from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
 import { editRange, lines, prepend, replace } from '../text/edits.js';
 import { matchCommand } from './match/command.js';
@@ -29,7 +36,7 @@ export function makeAtomic(
   token: TokenRef,
   context: LockContext,
 ): TaggedEdit[] {
-  const form = matchCommand(use, token, { ...context, signatures });
+  const form = matchLikeOthers(use, token, { ...context, signatures });
   publishStage('match', () => ({ use, form }));
   caveats.push(...form.doubts);
   const target = { names, use, token, removed };
@@ -43,6 +50,26 @@ export function makeAtomic(
     );
   // A check in front of a batch may decide about its other commands too, so it stays.
   return tag(kind, [...(use.guard?.owner ? writeTokenAsValue(use, token) : []), writeInPlace(form, target)]);
+}
+
+/** A file sends the commands of one lock in one way. If one of them needs a script, the others do not call the runtime. */
+function matchLikeOthers(
+  use: JavaScriptUse,
+  token: TokenRef,
+  context: LockContext,
+): ReturnType<typeof matchCommand> {
+  const form = matchCommand(use, token, context);
+  if (form.kind !== 'plain' || form.sender.kind !== 'runtime' || token.isLease) return form;
+  const sendsScript = (other: JavaScriptUse): boolean => {
+    if (other.isAtomic) return other.command.op === 'script';
+    const own = unlessDeclined(() => matchCommand(other, token, context));
+    return !!own && (own.kind !== 'plain' || own.sender.kind === 'script' || own.sender.kind === 'local');
+  };
+  const hasScript = (context.uses ?? usesAt(context.all))
+    .filter(({ call, path }) => call !== use.call && path === use.path)
+    .some((other) => ['overwrite', 'release', 'renew'].includes(other.role) && sendsScript(other));
+  const alike = { ...context, needsScript: 'luaForOtherCommand' } as const;
+  return hasScript ? (unlessDeclined(() => matchCommand(use, token, alike)) ?? form) : form;
 }
 
 /** The kinds of edit that a form makes besides its comparison. */

@@ -21,6 +21,7 @@ import { writeHeldFlag } from '../command/write/held.js';
 import { checkReply, writeIsFailure, writeLossWarning, writeWorkFailure } from '../command/write/loss.js';
 import { insertParameter } from '../text/parameters.js';
 import {
+  asCode,
   declareBefore,
   ifStatement,
   insertAfter,
@@ -95,8 +96,12 @@ const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({
 });
 
 /** A helper need not return what its command has replied, so a run without a loss has to confirm that the new test reads it right. */
-export function throwWhenLost(renewal: CallExpression, { baselineTrace }: Finding): Draft | null {
-  if (isInHelperOfTimer(renewal)) decline('onTimer', renewal);
+export function throwWhenLost(
+  renewal: CallExpression,
+  { baselineTrace }: Finding,
+  releases: readonly LockCall[],
+): Draft | null {
+  if (isInHelperOfTimer(renewal) || releasesBeforeLastStep(renewal, releases)) decline('onTimer', renewal);
   const edits = stopAtRenewal(renewal, new Names());
   if (!edits) return returnOutcome(renewal);
   return {
@@ -131,14 +136,23 @@ function isInHelperOfTimer(renewal: CallExpression): boolean {
   return [...calls, ...passedOn].some(isOnTimer);
 }
 
+/** After an early release the timer's renewal fails too, although no work needs the lock any more. */
+function releasesBeforeLastStep(renewal: CallExpression, releases: readonly LockCall[]): boolean {
+  const failure = matchWorkFailure(renewal);
+  const last = failure?.kind === 'flag' && failure.steps.at(-1);
+  return (
+    !!last &&
+    releases.some(({ call }) => functionOf(call) === functionOf(last) && call.range[0] < last.range[0])
+  );
+}
+
 function stopAtRenewal(renewal: CallExpression, names: Names): DraftEdit[] | null {
   const failure =
     matchWorkFailure(renewal) ?? decline(isOnTimer(renewal) ? 'onTimer' : 'lossSwallowed', renewal);
-  const { statement, edits } = writeWorkFailure(failure, names, renewal);
+  const isLogged = !isDropped(renewal) || warnsItself(renewal);
+  const { statement: exit, edits } = writeWorkFailure(failure, names, renewal, { isLogged });
   const leaves = failure.kind !== 'flag';
   if (leaves && replyNode(renewal).type !== 'AwaitExpression') return null;
-  const exit =
-    failure.kind === 'return' && (!isDropped(renewal) || warnsItself(renewal)) ? 'return;' : statement;
   const { parent: own } = replyNode(renewal);
   // Work renews several times, so a helper's reply is tested in place rather than in one variable for each.
   if (leaves && own?.type === 'ExpressionStatement' && targetOf(renewal.callee)) {
@@ -147,9 +161,15 @@ function stopAtRenewal(renewal: CallExpression, names: Names): DraftEdit[] | nul
   }
   if (isDropped(renewal)) return [...edits, ...checkReply(names, renewal, 'renewed', exit)];
   const branch = testsOf(renewal).find(({ isPositive }) => !isPositive)?.node.parent;
-  const body = branch?.type === 'IfStatement' ? statementsIn(branch.consequent) : null;
-  const [first, last] = [body?.[0], body?.at(-1)];
-  return first && last ? [...edits, leaves ? insertAfter(last, exit) : insertBefore(first, statement)] : null;
+  if (branch?.type !== 'IfStatement') return null;
+  const { consequent } = branch;
+  const body = statementsIn(consequent);
+  if (!body) {
+    const own = asCode(textOf(consequent), consequent);
+    return [...edits, replaceStatement(consequent, leaves ? lines(own, exit) : lines(exit, own))];
+  }
+  const [first, last] = [body[0], body.at(-1)];
+  return first && last ? [...edits, leaves ? insertAfter(last, exit) : insertBefore(first, exit)] : null;
 }
 
 function warnsItself({ callee }: CallExpression): boolean {

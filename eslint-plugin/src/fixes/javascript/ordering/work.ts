@@ -4,7 +4,7 @@ import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
 import { isPaired, withCallers } from '../../../project/description/sites/index.js';
 import type { OpenFile } from '../../../project/interfaces.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
+import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { isInvocation } from '../../../semantic/syntax/functions.js';
 import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
@@ -31,22 +31,25 @@ export function endOfRelease(statement: Node): Node {
 }
 
 /** True if the statements of a release do nothing else but log. Any other work in them would run at each exit that gets the release. */
-export function onlyReleases(call: Node): boolean {
+export function onlyReleases(call: Node, logs: (call: Node) => boolean = isLogCall): boolean {
   const statement = statementOf(call) ?? call;
   const isOtherWork = (node: Node): boolean =>
     isInvocation(node)
-      ? !contains(node.callee, call) && !isLogCall(node) && !isPure(node)
+      ? !contains(node.callee, call) && !logs(node) && !isPure(node)
       : node.type === 'AssignmentExpression' || node.type === 'UpdateExpression';
   return [statement, endOfRelease(statement)]
     .flatMap(nodesIn)
     .every((node) => contains(call, node) || !isOtherWork(node));
 }
 
-/** A jump out of `finally` would discard the work's result or error. */
+/** A jump out of `finally` would discard the work's result or error. The move is never safe, so a logger may be known by its name. */
 export function canRunInFinally(call: Node): boolean {
   const statement = statementOf(call) ?? call;
   const end = endOfRelease(statement);
-  const isPlain = end.type === 'ExpressionStatement' || (end.type === 'IfStatement' && onlyReleases(call));
+  const logs = (node: Node): boolean =>
+    isLogCall(node) || (node.type === 'CallExpression' && isNamedAsLog(node));
+  const isPlain =
+    end.type === 'ExpressionStatement' || (end.type === 'IfStatement' && onlyReleases(call, logs));
   return isPlain && ![statement, end].flatMap(nodesIn).some(isJump);
 }
 

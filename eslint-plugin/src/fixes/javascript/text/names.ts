@@ -45,9 +45,9 @@ export class Names {
   private readonly constants = new Map<string, { name: string; code: string; firstUse: Node }>();
   private readonly notes: Caveat[] = [];
 
-  /** Says why the draft declares a script. One reason is enough. */
+  /** Says why the draft declares a script. One reason is enough, if it is a command's own. */
   note(change: Caveat['change']): void {
-    this.notes[0] ??= { change };
+    if (!this.notes[0] || this.notes[0].change === 'luaForOtherCommand') this.notes[0] = { change };
   }
 
   /** The first of the wanted names that neither shadows nor is shadowed within a block or function. */

@@ -3,11 +3,18 @@ import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
-import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../../semantic/flow/reply-uses.js';
+import {
+  conditionsOf,
+  holderOf,
+  isDropped,
+  outcomeAt,
+  testsOf,
+} from '../../../../semantic/flow/reply-uses.js';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
 import { bindingOf } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
+import type { CallExpression, Node, TSESTree, Variable } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { listTriesAround } from '../../../../project/description/errors.js';
 import { maySkipCall } from '../../../../project/description/sites/only-releases.js';
@@ -18,6 +25,8 @@ export interface HeldFlag {
   readonly region: TSESTree.TryStatement;
   /** The statement before or after which the acquire is first known to have succeeded. */
   readonly success: { readonly statement: Node; readonly isBefore: boolean };
+  /** A variable of the request that says so already. */
+  readonly existing: string | undefined;
 }
 
 /** Null if the release needs none. */
@@ -28,7 +37,7 @@ export function matchHeldFlag(acquire: CallExpression, release: Node): HeldFlag 
   if (!region || outcomeAt(release, acquire) === true) return null;
   if (testsFlagSetAfter(statementOf(acquire) ?? acquire, release, region)) return null;
   const success = findSuccessBranch(acquire);
-  if (success) return { acquire, region, success };
+  if (success) return { acquire, region, success, existing: findOwnFlag(acquire, region)?.name };
   // A check followed by a plain SET has no reply to track until the two are merged.
   if (isDropped(acquire) && conditionsOf(statementOf(acquire) ?? acquire).length > 0)
     decline('takenUnknown', release);
@@ -59,6 +68,22 @@ export const matchRefusedCallers = (site: Site): RefusedCaller[] =>
 /** True if a request that was refused the lock reaches the release too, and a flag can stop it. */
 export const isReachedIfRefused = (site: Site): boolean =>
   !!matchHeldFlagAt(site) || matchRefusedCallers(site).length > 0;
+
+/** The `token` of `let token = null; try { token = await lock(key); … }`, which is empty until the lock is held. */
+function findOwnFlag(acquire: CallExpression, region: Node): Variable | null {
+  const [test] = testsOf(acquire);
+  const variable = test?.isPositive ? holderOf(test.node) : null;
+  const [declarator] = variable?.defs.map(({ node }) => node) ?? [];
+  const startsEmpty =
+    declarator?.type === 'VariableDeclarator' &&
+    declarator.id.type === 'Identifier' &&
+    declarator.parent.kind === 'let' &&
+    declarator.parent.parent === region.parent &&
+    (!declarator.init || isEmptyValue(declarator.init));
+  return startsEmpty && variable?.references.filter((one) => one.isWrite() && !one.init).length === 1
+    ? variable
+    : null;
+}
 
 function findSuccessBranch(acquire: CallExpression): HeldFlag['success'] | null {
   for (const { node, isPositive } of testsOf(acquire)) {

@@ -16,6 +16,7 @@ import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { stringLiteral } from '../../text/edits.js';
 import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
+import type { LuaNote } from '../lua-notes.js';
 import { stringRef, unquotedTextOf, type TokenRef } from '../token-ref.js';
 import {
   isReachedIfRefused,
@@ -43,8 +44,10 @@ export interface LockContext {
   readonly keepsRedisErrors: boolean;
   /** True if some request sends the release after its holder has. */
   readonly isPrecaution?: boolean;
-  /** True if the token is a record, which only the client's own `eval` serialises. */
-  readonly needsScript?: boolean;
+  /** Why the client's own `eval` has to send the command, whatever that is like. */
+  readonly needsScript?: LuaNote | null;
+  /** The key's uses, if `all` is empty. */
+  readonly uses?: readonly JavaScriptUse[];
   /** True if a renewal has to set a missing key, as its SET did. No acquire may have come before it. */
   readonly takesFreeKey?: boolean;
   /** The GET of a check that stays, or the call of its helper, if the use has no guard. */

@@ -91,7 +91,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const errorTest = ttl || throws ? findTestOfError(call) : undefined;
   const findObstacle = (): LuaNote | null => {
     if (newValue) return 'luaForNewValue';
-    if (needsScript) return 'luaForRecord';
+    if (needsScript) return needsScript;
     if (!channel.suitsRuntime) return 'luaForClient';
     // Only the runtime can tell how an unidentified client spells `eval`.
     if (!library || token.isLease) return null;
@@ -100,7 +100,6 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
     if (errorTest) return 'luaForError';
     if (mayBeStub) return 'luaForClient';
     if (servesNonHolders) return 'luaForNonHolders';
-    if (hasQueuedTwin(use, all)) return 'luaForBatch';
     if (within?.oneKey ? within.oneKey.type !== 'string' : !suitsRuntime(key)) return 'luaForKey';
     if (mayCrash()) return 'luaForRejection';
     return !ttl && hasRacingHandler(call) ? 'luaForOrder' : null;
@@ -138,13 +137,6 @@ function hasRacingHandler(call: CallExpression): boolean {
   const isUnawaited = parent?.type === 'ExpressionStatement' || parent?.type === 'UnaryExpression';
   return isUnawaited && listEffects(end).some((effect) => functionOf(effect) !== functionOf(call));
 }
-
-/** True if the request also sends this command in a batch. That needs the script in the file, so both commands use it. */
-const hasQueuedTwin = ({ call, path, role }: JavaScriptUse, all: readonly Site[]): boolean =>
-  all
-    .flatMap((site) => (site.call === call ? site.partners : []))
-    .flatMap(({ partners }) => partners)
-    .some(({ use }) => use.command.queued && !use.isAtomic && use.role === role && use.path === path);
 
 /** The script of a release. */
 export const matchScript = (channel: Channel, at: Node, note: LuaNote): Script => ({

@@ -14,8 +14,9 @@ import { insertAfter, insertBefore, underCondition } from '../../text/edits.js';
 import type { Declaration, Names } from '../../text/names.js';
 import type { HeldFlag, RefusedCaller } from '../match/held.js';
 
-export const writeHeldFlag = ({ acquire, region, success }: HeldFlag, names: Names): Declaration =>
+export const writeHeldFlag = ({ acquire, region, success, existing }: HeldFlag, names: Names): Declaration =>
   names.share(acquire, () => {
+    if (existing) return { name: existing, edits: [] };
     const name = names.declare(region.parent, 'isLocked', 'holdsLock');
     const mark = (success.isBefore ? insertBefore : insertAfter)(success.statement, `${name} = true;`);
     return { name, edits: [insertBefore(region, `let ${name} = false;`), mark] };

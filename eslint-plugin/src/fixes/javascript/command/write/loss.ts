@@ -10,10 +10,10 @@ import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import {
-  append,
   block,
   ifStatement,
   insertAfter,
+  insertAt,
   insertBefore,
   lines,
   prepend,
@@ -69,7 +69,9 @@ export function checkReply(
   const statement = findAwaitingStatement(caught ?? call);
   if (!statement) {
     const parameter = `(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`;
-    return [append(call, `.then(${block(parameter, ifStatement(call, writeTest(flag), onLoss))})`)];
+    const link = findBrokenLink(call);
+    const then = `.then(${block(parameter, ifStatement(link ?? call, writeTest(flag), onLoss, 1))})`;
+    return [insertAt(link ?? call, call.range[1], link ? lines('', then) : then)];
   }
   const name = names.declare(statement.parent, flag);
   const check = ifStatement(statement, (caught ? `${name} !== undefined && ` : '') + writeTest(name), onLoss);
@@ -77,6 +79,12 @@ export function checkReply(
     ? [prepend(statement, `const ${name} = `), insertAfter(statement, check)]
     : [replaceStatement(statement, lines(`const ${name} = ${textOf(statement.expression)};`, check))];
 }
+
+/** The method of a call, if it starts a line of a chain. The next link then gets a line too. */
+export const findBrokenLink = ({ callee }: CallExpression): Node | null =>
+  callee.type === 'MemberExpression' && callee.object.loc.end.line < callee.property.loc.start.line
+    ? callee.property
+    : null;
 
 const hasOwnLine = ({ loc, parent }: TSESTree.Statement): boolean =>
   !!statementsIn(parent) && loc.start.line > parent.loc.start.line;
@@ -94,10 +102,15 @@ interface LossHandler {
   readonly edits: readonly DraftEdit[];
 }
 
-export function writeWorkFailure(failure: WorkFailure, names: Names, renewal: Node): LossHandler {
+export function writeWorkFailure(
+  failure: WorkFailure,
+  names: Names,
+  renewal: Node,
+  { isLogged = false } = {},
+): LossHandler {
   const exit =
     (failure.kind === 'flag' ? failure.exit : failure.kind) === 'return'
-      ? lines(writeLossWarning(renewal, null, 'renew'), 'return;')
+      ? lines(...(isLogged ? [] : [writeLossWarning(renewal, null, 'renew')]), 'return;')
       : `throw new Error(${stringLiteral(renewal, 'the lock was lost')});`;
   if (failure.kind !== 'flag') return { statement: exit, edits: [] };
   const { start, steps } = failure;

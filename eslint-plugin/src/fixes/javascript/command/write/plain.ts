@@ -36,7 +36,7 @@ export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit
     names,
     call,
     atomic,
-    precondition: conditions.join(' && '),
+    precondition: [...new Set(conditions)].join(' && '),
     flag: nameOutcome(role),
     onLoss: statement ?? (atomic.recordsLoss || form.servesNonHolders ? null : warning),
     replies: form.replies,

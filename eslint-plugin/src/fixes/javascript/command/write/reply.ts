@@ -38,6 +38,7 @@ import type { Claims } from '../match/claims.js';
 import type { PlainCommand } from '../match/plain.js';
 import type { ReplyRead, ReplyUse } from '../match/reply.js';
 import type { AtomicCall } from './atomic-call.js';
+import { findBrokenLink } from './loss.js';
 
 export interface Rewriting {
   readonly names: Names;
@@ -187,7 +188,7 @@ function rewritePromise(
   const breaksChain =
     !!head &&
     fitsLine(call, textBefore(call) + written) &&
-    !fitsLine(call, `${textBefore(call)}${written}.then(${head}`);
+    (!!findBrokenLink(call) || !fitsLine(call, `${textBefore(call)}${written}.then(${head}`));
   const callback = onLoss
     ? block(
         parameter,
