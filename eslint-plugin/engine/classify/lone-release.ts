@@ -51,7 +51,7 @@ export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, takesA
       ...compared.flatMap((one) => one.names),
     ];
     if ([...names, wordsOf({ key: keyState.key })].some(isMarkerWord)) return false;
-    if (isCompareAndDelete(use) && onlyDeletes(command, keyState))
+    if (isCompareAndDelete(use) && onlyDeletes(command, keyState) && hasReply(command))
       return !takesAnyKey || isResultDiscarded(site);
     return (
       (isNamedAsLock(command, keyState, names) || comparesOwner(compared, own, baselineTrace)) &&
@@ -63,6 +63,9 @@ export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, takesA
 /** A script that does more, such as one that finishes a job, is no plain release. */
 const onlyDeletes = (command: Command, held: KeyState): boolean =>
   listUses(command).every((use) => use.effect.keyState === held && hasEffect(use, 'read', 'delete'));
+
+/** A script that tells its caller nothing may as well close a job that has not been rescheduled meanwhile. */
+const hasReply = ({ reply }: Command): boolean => !!reply && !isNullish(reply);
 
 interface Compared {
   readonly value: Value;

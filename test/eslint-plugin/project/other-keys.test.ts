@@ -63,6 +63,19 @@ export async function readLockInfo(name, user) {
   });
 });
 
+describe('a compare-and-delete script without an acquire', () => {
+  const closing = (key: string, result: string) => ({
+    'a.js': `${START}export async function close(id, due) {
+  await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then ${result} redis.call('del', KEYS[1]) end", 1, '${key}:' + id, due);
+}`,
+  });
+  reportsEach({
+    'one that replies': [closing('job', 'return'), ['uncheckedRelease']],
+    'one that replies nothing': [closing('job', ''), []],
+    'one that replies nothing of a lock': [closing('job:lock', ''), ['uncheckedRelease']],
+  });
+});
+
 describe('a key that is set under a mutex, and deleted in another file', () => {
   const project = (
     value: string,
