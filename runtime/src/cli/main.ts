@@ -76,7 +76,8 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 // Node ignores a short write to a file, so a disk that fills up during the last write would cut the output off without an error.
-if (tryOrNull(() => fstatSync(process.stdout.fd).isFile()))
+// Without `bigint`, the result for a pipe stays in a buffer that Node's module loader reads, which then stops resolving symbolic links.
+if (tryOrNull(() => fstatSync(process.stdout.fd, { bigint: true }).isFile()))
   process.stdout._write = (chunk: Buffer, _encoding, done) => {
     try {
       writeFileSync(process.stdout.fd, chunk);

@@ -1,9 +1,12 @@
 /** `check` prefers the plugin that the project has installed, so that it agrees with ESLint. */
+import { spawnSync } from 'node:child_process';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
+import { installRuntime } from '../../support/installed-runtime.js';
 import { lockproof, root, type CheckJson } from './lockproof.js';
-import { project, WRONG } from './project.js';
+import { LINTER, project, WRONG } from './project.js';
 
 const MODEL = JSON.stringify(pathToFileURL(join(root, 'eslint-plugin/dist/project.js')).href);
 
@@ -34,4 +37,14 @@ test("the plugin of an earlier release is passed over for the command's own", as
   );
   expect((JSON.parse(stdout) as CheckJson).summary.wrong).toBe(1);
   expect(code).toBe(1);
+});
+
+test('a linked plugin, as pnpm installs it, finds its parser when the output is piped', () => {
+  const cwd = project(LINTER, { 'a.ts': WRONG });
+  // Node stops at a folder that it has resolved before, so the command has to lie in the project.
+  cpSync(installRuntime(), join(cwd, 'node_modules/lockproof'), { recursive: true });
+  const command = ['node_modules/lockproof/bin/lockproof.js', 'check', '--json', '--no-cache'];
+  const { status, stdout } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
+  expect((JSON.parse(stdout) as CheckJson).summary.wrong).toBe(1);
+  expect(status).toBe(1);
 });
