@@ -246,6 +246,26 @@ export function isClientPackage(name: string): boolean {
   return library ? DIALECTS[library].own.includes(name) : name === 'redis-py';
 }
 
+/** Heuristic: the classes, codes and messages by which an application recognises an error of a JavaScript client. */
+export const CLIENT_ERRORS: readonly string[] = [
+  ...[
+    'ClientClosedError',
+    'ClientOfflineError',
+    'ClusterAllFailedError',
+    'ConnectionTimeoutError',
+    'ErrorReply',
+  ],
+  ...[
+    'MaxRetriesPerRequestError',
+    'RedisError',
+    'ReplyError',
+    'SocketClosedUnexpectedlyError',
+    'UpstashError',
+  ],
+  ...['CLUSTERDOWN', 'NOAUTH', 'NOPERM', 'READONLY', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'ETIMEDOUT'],
+  ...['Command timed out', 'Connection is closed', 'client is closed', 'max retries per request'],
+];
+
 /** A package that makes a client for its own work, and also hands it out. */
 export interface Carrier {
   readonly name: string;

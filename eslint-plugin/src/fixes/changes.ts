@@ -196,6 +196,9 @@ export const CHANGES = {
 
 export type Change = keyof typeof CHANGES;
 
+export const isAboutTest = (change: Change): boolean =>
+  change in TEST_CHANGES || change === 'testExpectsValue';
+
 export function describeChange({ change, name }: { change: Change; name?: string | null | undefined }): Text {
   const fill = (text: string): string => text.replace('{{name}}', () => name ?? 'function');
   return { en: fill(CHANGES[change].en), zh: fill(CHANGES[change].zh) };

@@ -17,13 +17,20 @@ const OUTPUT = /^(?:dist|build|out|coverage|vendor|target|venv)$/;
 /** Languages that are not analysed, but whose programs may share a Redis with those that are. */
 const FOREIGN_SOURCE =
   /\.(?:bash|c|cc|clj|cpp|cs|dart|erl|exs?|groovy|kts?|php|pl|ps1|rb|rs|scala|sh|swift)$/;
+/** Settings that a program may load. */
+const DATA_FILE = /\.(?:env|ini|json[5c]?|properties|toml|ya?ml)$|^\.env\./;
+/** Those of tools, which may be large or quote the source. */
+const TOOL_DATA = /^(?:package|[jt]sconfig|pnpm-|npm-|\.?eslint|\.?lockproof)/;
 const MAX_FILES = 50_000;
 
 export const isInstalledFolder = (name: string): boolean => INSTALLED.test(name);
 
+export const isDataFile = (path: string): boolean =>
+  DATA_FILE.test(basename(path)) && !TOOL_DATA.test(basename(path));
+
 export interface Listing {
   readonly sources: readonly string[];
-  /** Code in languages that are not analysed. */
+  /** Code in languages that are not analysed, and data files. */
   readonly foreignSources: readonly string[];
   /** The folders that have a `package.json`. */
   readonly packages: readonly string[];
@@ -158,7 +165,7 @@ function listFolder(
       if (!isForeign && !isIgnored(matchers, `${path}/`)) listing.folders.push(name);
     } else if (entry.isSymbolicLink()) listing.links.push(name);
     else if (entry.isFile() && isSource(store, path, matchers)) listing.sources.push(name);
-    else if (entry.isFile() && FOREIGN_SOURCE.test(name) && !isIgnored(matchers, path))
+    else if (entry.isFile() && (FOREIGN_SOURCE.test(name) || isDataFile(name)) && !isIgnored(matchers, path))
       listing.foreignSources.push(name);
   }
   return listing;

@@ -15,7 +15,14 @@ import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config
 import { forgetManifests } from './json.js';
 import { ModuleResolver, type ResolverState } from './resolver.js';
 import { FileStore, FOLDERS, LAYOUT, MODULES, type StoreState } from './store.js';
-import { findRepository, listRepository, mergeListings, type FolderListings, type Listing } from './walk.js';
+import {
+  findRepository,
+  isDataFile,
+  listRepository,
+  mergeListings,
+  type FolderListings,
+  type Listing,
+} from './walk.js';
 import type { Schema } from './validate.js';
 import { getOrInsert } from '../support/groups.js';
 
@@ -108,7 +115,13 @@ export class Workspace {
   /** The files in the repository of `from` whose language is not analysed. */
   listForeignSources(from: string): readonly string[] {
     markRead(FOREIGN_SOURCES);
-    return this.list(from).foreignSources;
+    return this.list(from).foreignSources.filter((path) => !isDataFile(path));
+  }
+
+  /** The files in the repository of `from` from which a program may load settings. */
+  listDataFiles(from: string): readonly string[] {
+    markRead(FOREIGN_SOURCES);
+    return this.list(from).foreignSources.filter(isDataFile);
   }
 
   /** The source files in the repository of `from` that contain every needle. */

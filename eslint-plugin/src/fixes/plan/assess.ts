@@ -10,8 +10,7 @@ import { overlaps } from '../../support/spans.js';
 import type { Text } from '../../support/text.js';
 import type { Span } from '../../support/types.js';
 import { basename } from '../../workspace/files.js';
-import { describeChange } from '../changes.js';
-import { TEST_CHANGES } from '../javascript/tests/texts.js';
+import { describeChange, isAboutTest } from '../changes.js';
 import { reflow } from '../javascript/text/reflow.js';
 import { isRuntimeInProduction } from '../manifest.js';
 import { REASONS, type Reason } from '../reasons.js';
@@ -70,7 +69,7 @@ export function assessDraft(
   if (isUnconfirmed && !expects(draft, 'narrows')) caveats.push({ change: 'unconfirmed' });
   const isFaithful = caveats.every(({ change }) => change === 'addsFinding');
   const isVerified = caveats.every(({ change }) => change === 'keepsOwnKey');
-  const doubts = doubtPremises({ draft, lock: draft.moved?.lock ?? request.lock, caveats });
+  const doubts = doubtPremises({ file, draft, lock: draft.moved?.lock ?? request.lock, caveats });
   caveats.push(...doubts.filter((one) => !caveats.includes(one)));
   const describe = (caveat: Caveat): Text => withLocation(describeChange(caveat), file, caveat.at);
   const [only, another] = files;
@@ -91,7 +90,7 @@ export function assessDraft(
 /** `changes` has one place for each kind of caveat, but every test file needs its own edit. */
 const listFurtherTests = (caveats: readonly Caveat[]): Caveat[] =>
   [...groupBy(caveats, ({ change }) => change)]
-    .filter(([change]) => change in TEST_CHANGES || change === 'testExpectsValue')
+    .filter(([change]) => isAboutTest(change))
     .flatMap(([, alike]) => distinct(alike, ({ at }) => at?.path).slice(1));
 
 type Home = Pick<OpenFile, 'facts' | 'path' | 'project'>;

@@ -10,6 +10,14 @@ export const PREMISE_DOUBTS = {
     en: '`{{name}}` has a decorator, which may depend on its arguments',
     zh: '`{{name}}` 带有装饰器，它可能依赖该函数的参数',
   },
+  dependentType: {
+    en: '`{{name}}` gets a new method, which this type or object may need too',
+    zh: '`{{name}}` 新增了一个方法，这里的类型或对象可能也需要它',
+  },
+  exitKeptLock: {
+    en: 'This exit kept the lock until it expired, and now releases it',
+    zh: '从这里退出时锁原本会保留到过期，现在会被释放',
+  },
   flagForCheck: {
     en: 'A flag takes the place of the owner check, so a request that owns the key without a successful acquire no longer releases it',
     zh: '持有者检查被换成一个标志：请求如果拥有该键却没有加锁成功，将不再释放它',
@@ -25,6 +33,10 @@ export const PREMISE_DOUBTS = {
   mayEncode: {
     en: 'An override or a decorator of `{{name}}` may change the value before it is stored',
     zh: '`{{name}}` 的重写方法或装饰器可能在写入之前改变这个值',
+  },
+  mayWriteEmpty: {
+    en: 'This code may write the key, and an empty value no longer counts as a free lock',
+    zh: '这段代码可能写入该键，而空值不再被当作锁空闲',
   },
   narrowType: {
     en: '`{{name}}` now gets a string, which its type may not admit',
@@ -61,6 +73,14 @@ export const PREMISE_DOUBTS = {
   skipsDuty: {
     en: 'A leader that has lost its lock now clears `{{name}}`, so this code may be skipped or run twice',
     zh: '失去锁的主节点现在会清除 `{{name}}`，这段代码因此可能被跳过或执行两次',
+  },
+  testAliasesClient: {
+    en: 'Your tests get another module in place of the client, which has to answer the new commands',
+    zh: '测试中的客户端被换成了另一个模块，它必须能应答新的命令',
+  },
+  ttlMayBeZero: {
+    en: 'This TTL may be 0 or less, which EXPIRE accepts and SET refuses',
+    zh: '这个 TTL 可能小于或等于 0；EXPIRE 接受这样的值，SET 则会报错',
   },
   unknownTarget: {
     en: 'An unknown object from here may provide `{{name}}`, which then has to take the token too',

@@ -11,6 +11,17 @@ import {
 import { listDuties } from '../../project/description/premises/handlers.js';
 import type { Objection } from '../../project/description/premises/objection.js';
 import { listUsesOfLikeKeys } from '../../project/description/premises/other-keys.js';
+import {
+  listDoubtfulTtls,
+  listKeepingExits,
+  listOtherWriters,
+} from '../../project/description/premises/sections.js';
+import {
+  listAliasesOfClient,
+  listReadsByTests,
+  listRecordingStubs,
+} from '../../project/description/premises/tests.js';
+import { listDependentTypes } from '../../project/description/premises/types.js';
 import { listEncoders, listNarrowTypes, listUnsetOwners } from '../../project/description/premises/values.js';
 import {
   listImplementers,
@@ -23,11 +34,14 @@ import { findOtherDeclaration } from '../../project/description/premises/depende
 import { functionName } from 'lockproof-engine/syntax';
 import { SearchTooLarge, spanOf } from '../../semantic/sources.js';
 import { groupBy } from '../../support/groups.js';
-import { describeChange, type Change } from '../changes.js';
+import type { Span } from '../../support/types.js';
+import type { OpenFile } from '../../project/interfaces.js';
+import { describeChange, isAboutTest, type Change } from '../changes.js';
 import { tagsOf, type Caveat, type Draft, type Tag } from './draft.js';
 import { publishStage } from './stages.js';
 
 interface Context {
+  readonly file: OpenFile;
   readonly draft: Draft;
   readonly lock: FileLock | null | undefined;
   /** Those of the draft's matchers, and of the verifier. */
@@ -62,10 +76,23 @@ const noted =
 const doubt =
   <Subject>(
     change: Change,
-    list: (subject: Subject, context: Context) => readonly Objection[],
+    list: (subject: Subject, context: Context) => readonly (Objection | Span)[],
   ): Check<Subject> =>
   (subject, context) =>
-    list(subject, context).map(({ at, name }) => ({ change, at: spanOf(at), name }));
+    list(subject, context).map((one) =>
+      'at' in one ? { ...one, change, at: spanOf(one.at) } : { change, at: one },
+    );
+
+/** For a premise about tests. A test that a matcher has named makes the fix unsafe already, and may come with its update. */
+const ofTests =
+  <Subject>(check: Check<Subject>): Check<Subject> =>
+  (subject, context) =>
+    context.file.language || context.caveats.some(({ change }) => isAboutTest(change))
+      ? []
+      : check(subject, context);
+
+const editsOf = ({ draft, file }: Context): Span[] =>
+  draft.edits.map(({ path = file.path, range }) => ({ path, range }));
 
 const never = (change: Change): Row<Objection>['premises'] => ({
   'Nothing shows that it is safe.': [doubt(change, (subject) => [subject])],
@@ -74,6 +101,7 @@ const never = (change: Change): Row<Objection>['premises'] => ({
 const CLIENT = {
   'The client is traced or inferred.': [
     noted('customSetting', 'stubClient', 'unknownClient', 'unknownSpelling'),
+    ofTests(doubt('testAliasesClient', (_: unknown, { file }) => listAliasesOfClient(file))),
   ],
 };
 const ERRORS = {
@@ -92,6 +120,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
       ],
       'Each other use of the key is known, or is ruled out by literals that conflict.': [
         noted('partialSearch', 'showsToken', 'unknownUse', 'valueHandedOn'),
+        ofTests(doubt('testExpectsValue', ({ acquires }) => acquires.flatMap(listReadsByTests))),
         doubt('likeKey', ({ acquires }, { lock }) =>
           acquires.flatMap((site) => (lock ? listUsesOfLikeKeys(site, lock, true) : [])),
         ),
@@ -151,6 +180,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
       ],
       'It has no caller or declaration that the fix leaves alone.': [
         noted('extraArguments', 'newSignature', 'testsSignature'),
+        ofTests(doubt('testExpectsArguments', ({ sites }) => sites.flatMap(listRecordingStubs))),
       ],
     },
   },
@@ -184,6 +214,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
           }),
         ),
         doubt('otherImplementer', ({ gaining }) => listImplementers(gaining)),
+        doubt('dependentType', ({ gaining }) => listDependentTypes(gaining)),
       ],
     },
   },
@@ -207,7 +238,15 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
     edit: 'Merge the commands of an acquire into one SET',
     premises: {
       ...CLIENT,
-      'Its operands and errors stay the same.': [noted('behaviour', 'holderStopsRenewing')],
+      'Its operands and errors stay the same.': [
+        noted('behaviour', 'holderStopsRenewing'),
+        doubt('ttlMayBeZero', (_, all) => listDoubtfulTtls(all.file, editsOf(all))),
+      ],
+      'If NX replaces a GET, nothing else writes the key.': [
+        doubt('mayWriteEmpty', (_, all) =>
+          all.lock ? listOtherWriters(all.file, all.lock, editsOf(all)) : [],
+        ),
+      ],
     },
     keepsToken: true,
   },
@@ -223,7 +262,12 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
   },
   widenTry: {
     edit: 'Move work into a `try`',
-    premises: { 'Its `finally` is there already, and only releases.': [] },
+    premises: {
+      'Its `finally` is there already, and only releases.': [],
+      'The work has no exit of its own.': [
+        doubt('exitKeptLock', (_, all) => listKeepingExits(all.file.sourceCode.ast, editsOf(all))),
+      ],
+    },
     differs: true,
   },
   support: {

@@ -7,7 +7,7 @@ import {
   propertyName,
   rejectionHandlerOf,
 } from 'lockproof-engine/syntax';
-import { findErrorTest } from './premises/handlers.js';
+import { findErrorTest, findNameOfClientError, onlyLogs } from './premises/handlers.js';
 import { calleeName, functionOf, isCallOf, parentOf, wrapped } from '../../semantic/syntax/ast.js';
 import { targetOf, valuesOf } from '../../semantic/resolution/definitions.js';
 import {
@@ -35,13 +35,17 @@ export const mayRejectUnhandled = (call: Node): boolean => hasUnhandled(followRe
 /** True if an error that is thrown at this place may reach a promise that a caller drops. */
 export const mayThrowUnhandled = (place: Node): boolean => hasUnhandled(followThrow(place));
 
-/** The place at which a handler of a call's error depends on which error it is. The runtime has errors of its own. */
+/**
+ * The place at which code may depend on which error a call has. The runtime has errors of its own. An error that leaves its function may
+ * pass through a framework, so any code that names an error of a client may get it.
+ */
 export function findTestOfError(call: Node): Node | undefined {
   for (const { kind, node } of followRejection(call)) {
     const test = kind === 'handler' && findErrorTest(node);
     if (test) return test;
+    if (kind === 'handler' && functionOf(node) === functionOf(call) && onlyLogs(node)) return undefined;
   }
-  return undefined;
+  return findNameOfClientError(call);
 }
 
 function hasUnhandled(stops: Iterable<ErrorStop>): boolean {

@@ -18,13 +18,14 @@ import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
 import type { Node, Span } from '../../support/types.js';
 import { findClientPrefixes, findOtherReads } from './aliases.js';
 import { addsSuffix, traceKey, type KeyEnds } from './ends.js';
-import { findScriptsSpelling, findTextReaders } from './mentions.js';
+import { findKeyInData, findScriptsSpelling, findTextReaders } from './mentions.js';
 import { findPieces, stringsIn, stringsWith, withHome, type Pieces } from './pieces.js';
 import { listPatterns, listSpellings, listUnseenCallers } from './spellings.js';
 import { matchesGlob } from '../../support/regexp.js';
 import { defineFact } from '../../workspace/text-facts.js';
 import { defineQuery } from '../cache/queries.js';
 import { modelOf } from '../cache/source-file.js';
+import { isScript } from '../../workspace/languages.js';
 import { detach } from '../../workspace/words.js';
 
 /** The searches in the order of their cost. A fix that an earlier one rules out does not ask for the later ones. */
@@ -75,7 +76,8 @@ export function followKey(
           ? traceKey([...sources, ...nodes], patterns, isPassed)
           : evident;
       const unseen = keys.flatMap(({ node, stack }) => listUnseenCallers(node, stack)).map(spanOf);
-      return { sinks: ends.sinks, gaps: [...gaps, ...ends.gaps, ...unseen] };
+      const inData = isScript(file.path) ? distinctive.flatMap((own) => findKeyInData(file, own)) : [];
+      return { sinks: ends.sinks, gaps: [...gaps, ...ends.gaps, ...unseen, ...inData] };
     }),
     wider: () => distinctive.flatMap((own) => traceWiderKeys(from, own)),
     textReaders: () => written.flatMap((own) => findTextReaders(file, own)),

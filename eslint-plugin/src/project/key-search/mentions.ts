@@ -209,6 +209,24 @@ const findForeignReaders = defineQuery(
   },
 );
 
+/** The data files that spell a key or its prefix. Data flow does not show which code loads it from there. */
+export const findKeyInData = (file: SourceFile, pattern: string): Span[] =>
+  askKeyInData(modelOf(file), file.path, pattern);
+
+const askKeyInData = defineQuery('key in data', ({ workspace }, from: string, pattern: string): Span[] => {
+  const parts = pattern.split('*').filter(isDistinctive);
+  if (parts.length === 0) return [];
+  const whole = parts.map(escapeRegExp).join('\\S*');
+  // A single word is common, so it needs its separator, and must not be the name of a YAML field.
+  const text =
+    wordsOf(pattern).length > 1 ? `${whole.replace(/\\?\W$/, '')}(?![\\w-])` : `${whole}(?=[%{$<'"])`;
+  const spelling = new RegExp(`(?<![\\w/-])${text}`);
+  return workspace
+    .listDataFiles(from)
+    .filter((path) => !workspace.isTest(path) && workspace.index.passes(path, matching(spelling)))
+    .flatMap((path) => pointAt(path, workspace.store.readText(path)?.search(spelling) ?? -1));
+});
+
 /** For a key without literal text: the GETs that name one of its settings or constants, such as `settings.JOB_LOCK`. */
 export const findGetsOfName = (file: SourceFile, name: string): Span[] =>
   listTextFiles(file, name).flatMap((path) => {

@@ -15,6 +15,7 @@ import { decline, unlessDeclined } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
 import { isRecord } from '../command/stored-value.js';
 import { findTestOfError, mayRejectUnhandled } from '../../../project/description/errors.js';
+import { mayBeReplaced } from '../../../project/description/premises/client.js';
 import { findForeignContract } from './signature.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { carryExisting } from './existing.js';
@@ -108,7 +109,7 @@ function mayAddToken({ sites, reported }: SelectedLock): boolean {
   return sites.some(({ use }) => use.tokenCheck) ? decline('optionalToken', reported) : false;
 }
 
-/** A lease is acquired by a script, fails with errors of its own and writes a waiting queue. Code that would notice keeps the user's SET. */
+/** A lease keeps its client, is acquired by a script, has errors of its own and writes a waiting queue. Code that would notice keeps the user's SET. */
 function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
   const section = mayImportRuntime(fileOf(reported)) ? matchInlineLock(sites) : null;
   if (
@@ -117,6 +118,7 @@ function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
     unlessDeclined(() => identifyClient(section.acquire.command))?.certainty !== 'traced' ||
     isErrorHandled(section.acquire.call) ||
     findTestOfError(section.acquire.call) ||
+    mayBeReplaced(section.acquire.command.receiver ?? reported) ||
     mayReplaceClient([section.acquire.call, section.release.call]) ||
     all.some((site) => !isPaired(site) && mayBeShutdownHook(site)) ||
     listsKeys(fileOf(reported))

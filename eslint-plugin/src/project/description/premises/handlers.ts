@@ -1,23 +1,35 @@
 /** Whether code depends on more than the fact of a failure or a loss. */
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { CLIENT_ERRORS } from 'lockproof-engine/clients';
+import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { listEffects } from '../../../semantic/effects/index.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { isCondition, isPresenceAt, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { nodesOfType, textOf } from '../../../semantic/sources.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
+import { defineSearch } from '../../../semantic/searches.js';
+import { hasNodeOfType, nodesOfType, openProgram, projectOf, textOf } from '../../../semantic/sources.js';
+import { functionOf, isCallOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { parametersOf } from '../../../semantic/syntax/functions.js';
-import { readsOfName } from '../../../semantic/syntax/variables.js';
+import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.js';
 import { closureOf } from '../../../support/groups.js';
 import type { Node } from '../../../support/types.js';
+import { isScript } from '../../../workspace/languages.js';
+import { matching } from '../../../workspace/text-facts.js';
 import { isAcquire, withCallers, type Site } from '../sites/index.js';
 import type { Objection } from './objection.js';
 
 /** The place at which a `catch` or a rejection handler tells one error from another, itself or in a function of the project. */
-export function findErrorTest(handler: Node): Node | undefined {
+export const findErrorTest = (handler: Node): Node | undefined =>
+  closureOf(listReadsOfError(handler), listDerived).find(isInspected);
+
+/** True for a handler that is written in place, throws nothing, and gives its error to no code but a log. */
+export const onlyLogs = (handler: Node): boolean =>
+  (handler.type === 'CatchClause' || isFunction(handler)) &&
+  !hasNodeOfType(handler, 'ThrowStatement') &&
+  listReadsOfError(handler).every((read) => listAround(read).some(isLogCall));
+
+function listReadsOfError(handler: Node): Node[] {
   const fn = handler.type === 'CatchClause' || isFunction(handler) ? handler : targetOf(handler);
-  const error = fn?.type === 'CatchClause' ? fn.param : fn?.params[0];
-  return closureOf(listReadsOf(error), listDerived).find(isTested);
+  return listReadsOf(fn?.type === 'CatchClause' ? fn.param : fn?.params[0]);
 }
 
 /** The reads of the names that a parameter or a pattern declares. */
@@ -46,13 +58,63 @@ function listDerived(read: Node): Node[] {
   });
 }
 
-function isTested(read: Node): boolean {
+/** Each error has these, and they are for people to read. */
+const TEXT_OF_ERROR = /^(?:message|stack|toString)$/;
+/** Methods that look a value up. */
+const LOOKS_UP = ['exec', 'get', 'has', 'includes', 'indexOf', 'test'];
+
+/** False only if the error, or its text, is logged, thrown or handed on as it is. */
+function isInspected(read: Node): boolean {
   const around = listAround(read);
+  const { parent } = wrapped(read);
   // Every client's errors are instances of `Error`.
-  if (around.some(isLogCall) || /^\w+ instanceof Error$/.test(textOf(read.parent ?? read))) return false;
-  return (
-    !isCondition(read) && around.some((node) => isCondition(node) || node.parent?.type === 'SwitchStatement')
-  );
+  if (around.some(isLogCall) || textOf(parent ?? read).endsWith(' instanceof Error') || isCondition(read))
+    return false;
+  const declared = bindingOf(read)?.identifiers[0]?.parent;
+  const part = declared?.type === 'AssignmentPattern' ? declared.parent : declared;
+  if (part?.type === 'Property' && !TEXT_OF_ERROR.test(propertyName(part) ?? '')) return true;
+  return around.some((node) => isCondition(node) || derivesFrom(node));
+}
+
+function derivesFrom(operand: Node): boolean {
+  const { parent } = operand;
+  switch (parent?.type) {
+    case 'SwitchStatement':
+      return true;
+    case 'BinaryExpression':
+      return parent.operator !== '+';
+    case 'MemberExpression':
+      return parent.object !== operand || !TEXT_OF_ERROR.test(propertyName(parent) ?? '');
+    default:
+      return isCallOf(parent, LOOKS_UP);
+  }
+}
+
+const NAMES_CLIENT_ERROR = new RegExp(`\\b(?:${CLIENT_ERRORS.join('|')})\\b`);
+/** The client calls these with the errors of its connection, and not with those of a command's promise. */
+const CLIENT_CALLBACK = /^(?:reconnectOnError|reconnectStrategy|retry_?strategy)$/i;
+
+const listFilesNamingError = defineSearch('names an error of a client', (project) => [
+  ...new Set(
+    CLIENT_ERRORS.flatMap((name) => project.codeContaining(name, matching(NAMES_CLIENT_ERROR))).filter(
+      (path) => isScript(path) && !project.isTest(path),
+    ),
+  ),
+]);
+
+/** The first place in the application that names a class, a code or a message of a client's errors. */
+export function findNameOfClientError(from: Node): Node | undefined {
+  const isOfConnection = (node: Node): boolean =>
+    isCallOf(node, ['on', 'once']) ||
+    (node.type === 'Property' && CLIENT_CALLBACK.test(propertyName(node) ?? ''));
+  for (const path of listFilesNamingError(projectOf(from))) {
+    const program = openProgram(from, path);
+    const name = (program ? nodesOfType(program, 'Identifier', 'Literal') : []).find(
+      (node) => NAMES_CLIENT_ERROR.test(textOf(node)) && !ancestorsOf(node).some(isOfConnection),
+    );
+    if (name) return name;
+  }
+  return undefined;
 }
 
 /**

@@ -10,6 +10,7 @@ import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { listEffects } from '../../../semantic/effects/index.js';
 import { findStringArgument, isSkipped } from '../../../semantic/flow/string-argument.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { targetsOf } from '../../../semantic/resolution/targets.js';
 import {
   commandAt,
@@ -188,7 +189,12 @@ export function listImplementers(gaining: readonly Node[]): Objection[] {
       const own = family
         .flatMap(listMembers)
         .map((member) => propertyName('key' in member ? member.key : member));
-      return !family.some((one) => gaining.includes(one)) && names.every((name) => own.includes(name));
+      const spread = listMembers(other).flatMap((member) =>
+        member.type === 'SpreadElement' ? valuesOf(member.argument).flatMap(({ node }) => node ?? []) : [],
+      );
+      const has = (name: string): boolean =>
+        own.includes(name) || spread.flatMap(listMembers).some((member) => propertyName(member) === name);
+      return ![...family, ...spread].some((one) => gaining.includes(one)) && names.every(has);
     };
     return (rarest ? searchPrograms(type, rarest) : [])
       .filter(isTypeScript)

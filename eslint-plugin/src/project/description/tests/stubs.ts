@@ -14,7 +14,8 @@ import { targetOf } from '../../../semantic/resolution/definitions.js';
 import { chainedCall, invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
 import { IMPORTS } from '../../../semantic/reach.js';
 import { referencesIn } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesByName } from '../../../semantic/sources.js';
+import { fileOf, nodesByName, nodesOfType } from '../../../semantic/sources.js';
+import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { resolve, soleValueOf } from '../../../semantic/resolution/values.js';
 import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
@@ -67,8 +68,34 @@ export const listSpies = (suite: Scope, name: string): Node[] =>
     const names = constant
       ? [...new Set([...readsOfName(constant), ...importedUsesOf(suite, node)])]
       : [node];
-    return names.flatMap(({ parent }) => (parent && isCallOf(parent, SPIES) ? parent : []));
+    return names.flatMap(({ parent }) => {
+      if (parent && isCallOf(parent, SPIES)) return parent;
+      if (parent?.type !== 'CallExpression')
+        return isListedName(node) ? listSpiesByVariable(suite.programs) : [];
+      const helper = targetOf(parent.callee, IMPORTS);
+      return listSpiesByVariable(helper ? [helper] : []).length > 0 ? parent : [];
+    });
   });
+
+/** A spy whose method varies, as in a helper or a loop, may be given any name that the tests pass or list. */
+const listSpiesByVariable = (roots: readonly Node[]): Node[] =>
+  roots
+    .flatMap((root) => nodesOfType(root, 'CallExpression', 'AssignmentExpression'))
+    .flatMap((node) => {
+      if (node.type === 'CallExpression') {
+        const method = isCallOf(node, SPIES) && node.arguments.length > 1 ? node.arguments[1] : null;
+        return method?.type === 'Identifier' && constantTextOf(method) === null ? node : [];
+      }
+      const { left, right } = node;
+      const isStub = isFunction(right) || isCallOf(rootCallOf(right), ['fn', 'spy', 'stub']);
+      return left.type === 'MemberExpression' && propertyName(left) === null && isStub ? left : [];
+    });
+
+/** The `vi.fn()` of `vi.fn().mockResolvedValue(1)`. */
+export function rootCallOf(node: Node): Node {
+  const inner = node.type === 'CallExpression' ? calledOn(node) : null;
+  return inner?.type === 'CallExpression' ? rootCallOf(inner) : node;
+}
 
 /** One place that configures a stub, or asserts on it. */
 export interface StubUse {

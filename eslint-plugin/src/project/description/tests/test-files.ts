@@ -49,7 +49,7 @@ const ROOT_FOLDERS = ['.', './src'];
 const USES_FRAMEWORK = defineFact('test framework', (text: string) =>
   /\b(?:vi|jest|sinon)\s*\.(?:fn|mock|doMock|spyOn|stub|unstable_)/.test(text),
 );
-/** A fake that a test imports may have any name. Unlike a wrapper, it passes its `del` on to no client. */
+/** A fake that a test imports, or that its runner puts in a module's place, may have any name. Unlike a wrapper, it passes its `del` on to no client. */
 const IMPLEMENTS_DEL = defineFact(
   'implements del',
   (text: string) => /(?<![.\w])del\s*[:(]/.test(text) && !/\.(?:del|unlink)\b|await del\(/.test(text),
@@ -118,7 +118,7 @@ export const indexTests = defineSearch('test files', (project): TestIndex => {
   known.forEach(read);
   const fakes = project
     .codeContaining('del', IMPLEMENTS_DEL)
-    .filter((path) => importers.has(path) && !known.has(path));
+    .filter((path) => !known.has(path) && (importers.has(path) || !!findConfiguredFolder(project, path)));
   fakes.forEach(read);
   const all = [...known, ...fakes];
   const manualMocks = all.filter((path) => /[\\/]__mocks__[\\/]/.test(path));
@@ -178,6 +178,12 @@ function findConfiguredFolder(project: Sources, path: string): string | undefine
       files.listFolder(folder, RUNNER_CONFIG).some((each) => namesFile(join(folder, each), folder)),
     );
 }
+
+/** The configurations of the runners that may run a file's tests. */
+export const listRunnerConfigs = ({ files }: Sources, path: string): string[] =>
+  foldersAbove(path)
+    .filter((folder) => files.exists(join(folder, 'package.json')))
+    .flatMap((folder) => files.listFolder(folder, RUNNER_CONFIG).map((name) => join(folder, name)));
 
 /** The files that `starts` import, directly or not, with `starts` themselves. */
 export function followImports(

@@ -1,0 +1,137 @@
+/** Finds the tests that may notice a fix, although none of their assertions can be tied to the changed call. */
+import { compareKeys } from 'lockproof-engine';
+import { isClientPackage } from 'lockproof-engine/clients';
+import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { defineSearch } from '../../../semantic/searches.js';
+import { fileOf, limitSearch, projectOf, textOf, type SourceFile } from '../../../semantic/sources.js';
+import { evaluateKey, keyPatternOf } from '../../../semantic/strings/evaluate.js';
+import { calledOn, calleeName, isCallOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { parametersOf } from '../../../semantic/syntax/functions.js';
+import { addTo, closureOf } from '../../../support/groups.js';
+import type { CallExpression, Node, Span } from '../../../support/types.js';
+import { defineFact } from '../../../workspace/text-facts.js';
+import { pointAt } from '../../key-search/mentions.js';
+import { keyAt } from '../sites/same-key.js';
+import type { Site } from '../sites/index.js';
+import { callsIn, CLIENT_WORD } from '../tests/frameworks.js';
+import { mayRun } from '../tests/runs.js';
+import { membersNamed, rootCallOf, stubNamesOf } from '../tests/stubs.js';
+import { openSuite, type Suite } from '../tests/suite.js';
+import {
+  followImports,
+  hasTests,
+  indexTests,
+  listRunnerConfigs,
+  withImporters,
+} from '../tests/test-files.js';
+import { takesAnyCount } from './dependents.js';
+import type { Objection } from './objection.js';
+
+/** A name and its replacement, in an `alias` or a `moduleNameMapper`. */
+const ALIAS = /(?<![\w@/.-])\^?([\w@/.-]+?)\$?['"/]?\s*(?::|,\s*replacement:)(?=([^\n,]*))/g;
+
+/** The aliases by which a test runner puts something in the place of a client's package. Only `ioredis-mock` is known to run Lua. */
+export function listAliasesOfClient({ path, project }: SourceFile): Span[] {
+  return (hasTests(project) ? listRunnerConfigs(project, path) : []).flatMap((config) => {
+    const text = project.files.readText(config) ?? '';
+    const start = text.search(/\balias\b|moduleNameMapper/);
+    // The dependencies of a manifest name the client too.
+    const end = config.endsWith('package.json') ? text.indexOf('}', start) : text.length;
+    return [...(start < 0 ? '' : text.slice(start, end)).matchAll(ALIAS)]
+      .filter(
+        ([, name = '', target = '']) => isClientPackage(name) && !/ioredis-mock|node_modules/.test(target),
+      )
+      .flatMap(({ index }) => pointAt(config, start + index));
+  });
+}
+
+const READS_STORE = defineFact(
+  'reads a store',
+  (text: string) => CLIENT_WORD.test(text) && /\.(?:m?[gG]et|getBuffer)\(/.test(text),
+);
+
+/** The tests that import a file, directly or not, and have a word in their own code or in a helper. */
+const listEntries = defineSearch('entries with word', (project, target: string, word: string) => {
+  const tests = indexTests(project);
+  if (tests.entries.size === 0) return [];
+  const found = word ? project.filesContaining(word) : project.filesContaining('', READS_STORE);
+  const entries = withImporters(
+    tests,
+    found.filter((path) => tests.all.has(path)),
+  ).filter((path) => tests.entries.has(path));
+  const importers = new Map<string, string[]>();
+  for (const path of followImports(project, entries, () => true))
+    for (const imported of project.importsOf(path)) addTo(importers, imported, path);
+  const related = new Set(closureOf([target], (path) => importers.get(path) ?? []));
+  return entries.filter((path) => related.has(path));
+});
+
+/** @param word empty for the tests that read from Redis */
+const openSuites = (call: Node, word: string): Suite[] =>
+  limitSearch(listEntries(projectOf(call), fileOf(call).path, word)).map((entry) => openSuite(call, entry));
+
+/** The GETs by which a test that may run an acquire may see its value, and not only whether there is one. */
+export const listReadsByTests = (acquire: Site): Objection[] =>
+  openSuites(acquire.call, '').flatMap((suite) => {
+    const own = { pattern: keyPatternOf(keyAt(acquire)) };
+    const mayBeKey = (key: Node): boolean => compareKeys(own, evaluateKey(key)).value !== 'different';
+    return suite.programs
+      .flatMap(callsIn)
+      .filter((call) => isReadOfClient(call) && call.arguments.some(mayBeKey) && !onlyExpectsPresence(call))
+      .filter((call) => mayRun(suite, acquire.call, call))
+      .map((at) => ({ at }));
+  });
+
+function isReadOfClient(call: CallExpression): boolean {
+  const receiver = isCallOf(call, ['get', 'getBuffer', 'mget', 'mGet']) && calledOn(call);
+  return (
+    !!receiver &&
+    [receiver, resolve(receiver)].some(
+      (one) => !isFunction(one) && /redis|valkey|kv|client/i.test(textOf(one).slice(0, 60)),
+    ) &&
+    // A double's own `get` reads for the application.
+    !ancestorsOf(call).some((node) => 'key' in node && propertyName(node) === calleeName(call))
+  );
+}
+
+const EXPECTS_PRESENCE =
+  /\.toBe(?:Null|Truthy|Falsy|Defined|Undefined)\(|\(null\)|, null\)|\.(?:null|exist)\b/;
+
+function onlyExpectsPresence(read: Node): boolean {
+  const around = ancestorsOf(read);
+  const user = around.find((node) => unwrap(node) !== read);
+  const assertion =
+    isCallOf(user, ['expect', 'equal', 'strictEqual']) &&
+    around.find(({ type }) => type === 'ExpressionStatement');
+  return !!assertion && EXPECTS_PRESENCE.test(textOf(assertion));
+}
+
+/** The stubs that would get the token from a call, and may keep or check their arguments in a way of their own. */
+export const listRecordingStubs = ({ call }: Site): Objection[] =>
+  stubNamesOf(call).flatMap((name) =>
+    openSuites(call, name).flatMap((suite) =>
+      membersNamed(suite, name)
+        .filter(({ value }) => !!value && mayRecord(value, call.arguments.length) && mayRun(suite, call))
+        .map((at) => ({ at, name })),
+    ),
+  );
+
+/** False for a framework's stub, whose uses are known, and for a function that cannot see an argument at this position. */
+function mayRecord(stub: Node, position: number): boolean {
+  const node = resolve(stub);
+  if (!isFunction(node)) {
+    if (node.type !== 'CallExpression') return false;
+    if (!isCallOf(rootCallOf(node), ['fn', 'spy', 'stub', 'mock'])) return true;
+    return callsIn(node).some((call) =>
+      call.arguments.some((one) => isFunction(one) && one.parent === call && mayRecord(one, position)),
+    );
+  }
+  if (!takesAnyCount(node)) return parametersOf(node).length > position;
+  // A hoisted factory forwards its calls to a stub, as in `(...args) => mockUnlock(...args)`.
+  return (
+    node.body.type !== 'CallExpression' ||
+    !node.body.arguments.every(({ type }) => type === 'SpreadElement') ||
+    mayRecord(node.body.callee, position)
+  );
+}
