@@ -24,6 +24,7 @@ import { resolve } from '../../../../semantic/resolution/values.js';
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
+import { annotatedTypeOf } from '../../text/parameters.js';
 import { listCompareAndDeletes, listOtherCallees } from '../../wrapper/own-release.js';
 import { matchReply } from './reply.js';
 import type { Script } from './sender.js';
@@ -34,6 +35,8 @@ export interface LocalHelper {
   readonly client: Node;
   /** True if the client is a local variable, which each call has to pass. */
   readonly takesClient: boolean;
+  /** The type of that parameter in TypeScript. */
+  readonly clientType: string | null;
   /** The method that the helper follows, or the first statement of its module. */
   readonly host: Node;
   /** True if an earlier fix has written it. */
@@ -55,8 +58,9 @@ export function matchLocalHelper(
   if (callee.kind !== 'method' || callee.lacking || reply !== 'promise') return null;
   if (!client || !isPlain(use) || hasNodeOfType(client, 'Super')) return null;
   const takesClient = isLocal(client);
-  if (isTypeScript(call) && (takesClient || !hasType(key, 'string') || !isAlwaysSet(unwrap(client))))
-    return null;
+  const clientType = takesClient ? writeTypeOf(client) : null;
+  const hasClient = takesClient ? !!clientType : isAlwaysSet(unwrap(client));
+  if (isTypeScript(call) && !(hasClient && hasType(key, 'string'))) return null;
   const host = findHost(call, !takesClient && hasNodeOfType(client, 'ThisExpression'));
   if (!host) return null;
   const exists = listCompareAndDeletes(command, takesClient).some(
@@ -89,10 +93,12 @@ export function matchLocalHelper(
       (op !== command.op && !alike.some((site) => site.use.command.op === op)) ||
       queued ||
       !receiver ||
-      (textOf(receiver) === textOf(client) && isLocal(receiver) === takesClient),
+      (textOf(receiver) === textOf(client) &&
+        isLocal(receiver) === takesClient &&
+        (!takesClient || !isTypeScript(call) || writeTypeOf(receiver) === clientType)),
   );
   return exists || (isWanted && hasOneClient && isNameFree())
-    ? { name, script, client, takesClient, host, exists }
+    ? { name, script, client, takesClient, clientType, host, exists }
     : null;
 }
 
@@ -108,6 +114,13 @@ function onlySends(fn: FunctionNode, sent: RedisCommand): boolean {
     listOtherCallees(fn, sent).every((callee) => writeOwnWarning(sent.call, '')?.startsWith(callee)) &&
     nodesIn(fn.body).every(({ type }) => !/^(?:AssignmentExpression|Throw|Try|Update)/.test(type))
   );
+}
+
+/** The annotation of a local client, if the module can name that type too. */
+function writeTypeOf(client: Node): string | null {
+  const [declared] = bindingOf(client)?.identifiers ?? [];
+  const type = declared && !declared.optional ? annotatedTypeOf(declared) : undefined;
+  return type?.type === 'TSTypeReference' && !type.typeArguments && !isLocal(type) ? textOf(type) : null;
 }
 
 const isSameClient = (one: Node, other: Node): boolean => textOf(resolve(one)) === textOf(resolve(other));

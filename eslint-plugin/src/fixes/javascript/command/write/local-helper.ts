@@ -29,7 +29,7 @@ export function callLocalHelper(helper: LocalHelper, target: Target): AtomicCall
 }
 
 function declareHelper(
-  { name, script, host, client, takesClient }: LocalHelper,
+  { name, script, host, client, takesClient, clientType }: LocalHelper,
   { names, use }: Target,
 ): DraftEdit[] {
   const isTyped = isTypeScript(host);
@@ -37,7 +37,7 @@ function declareHelper(
   const flag = nameOutcome(use.role);
   const typed = (code: string, type: string): string => (isTyped ? `${code}: ${type}` : code);
   const parameters = [
-    ...(takesClient ? ['client'] : []),
+    ...(takesClient ? [typed('client', clientType ?? '')] : []),
     typed('key', 'string'),
     typed('token', 'string'),
     ...(ttl ? [typed('ttlMs', 'number')] : []),
