@@ -29,10 +29,10 @@ import {
   asCode,
   block,
   ifStatement,
-  indentRange,
   insertAfter,
   insertBefore,
   lines,
+  openBlockAt,
   prepend,
   removeAfter,
 } from '../text/edits.js';
@@ -87,11 +87,7 @@ export function joinReleases({ file, finding, lock }: FixRequest): DraftEdit[] |
   const wrapping =
     first === last && first.type === 'TryStatement' && !first.finalizer
       ? [append(first, ` ${finalizer}`)]
-      : [
-          prepend(first, lines('try {', '\t')),
-          ...indentRange(first.parent, [first.range[0], last.range[1]]).filter(isKept),
-          insertAfter(last, `} ${finalizer}`),
-        ];
+      : [...openBlockAt(first, 'try {', last.range[1]).filter(isKept), insertAfter(last, `} ${finalizer}`)];
   return [...marks.slice(0, 1), ...wrapping, ...marks.slice(1), ...removals];
 }
 

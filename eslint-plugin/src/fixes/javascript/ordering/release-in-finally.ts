@@ -7,7 +7,8 @@ import { statementOf, statementsIn } from '../../../semantic/syntax/statements.j
 import type { Node, TSESTree } from '../../../support/types.js';
 import { tag, type Draft, type DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { indentRange, lines, prepend, replaceRange } from '../text/edits.js';
+import { startWithComments } from '../import/header.js';
+import { lines, openBlockAt, replaceRange } from '../text/edits.js';
 import { joinReleases } from './join-releases.js';
 import {
   canRunInFinally,
@@ -53,11 +54,19 @@ function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | nul
   );
   if (escaping.some((name) => !moved || !contains(moved, name))) return null;
   const movesReturn = moved && escaping.length > 0;
+  const start = startWithComments(sourceOf(release), release);
+  // A blank line would end the block.
+  const blank = movesReturn
+    ? null
+    : /(?<=\n)([ \t]*\r?\n)+(?=[ \t]*$)/.exec(sourceOf(release).text.slice(0, start));
   return [
-    prepend(first, lines('try {', '\t')),
-    ...indentRange(release.parent, [first.range[0], release.range[0]]),
-    prepend(release, lines(...(movesReturn ? [`\t${textOf(moved)}`] : []), '} finally {', '\t')),
-    ...indentRange(release.parent, [release.range[0], closing.range[1]]),
+    ...openBlockAt(first, 'try {', start),
+    ...(blank ? [replaceRange(release, [blank.index, blank.index + blank[0].length], '')] : []),
+    ...openBlockAt(
+      release,
+      lines(...(movesReturn ? [`\t${textOf(moved)}`] : []), '} finally {'),
+      closing.range[1],
+    ),
     replaceRange(release, [closing.range[1], (movesReturn ? moved : closing).range[1]], lines('', '}')),
   ];
 }
@@ -81,7 +90,7 @@ function onlyLogs(statement: Node): boolean {
 function moveIntoTry(
   first: Node,
   work: readonly Node[],
-  { block, range, parent }: TSESTree.TryStatement,
+  { block, range }: TSESTree.TryStatement,
 ): DraftEdit[] | null {
   const source = sourceOf(block);
   const [next] = block.body;
@@ -96,8 +105,7 @@ function moveIntoTry(
   );
   if (isShadowed || escapes) return null;
   return [
-    prepend(first, lines('try {', '\t')),
-    ...indentRange(parent, [first.range[0], range[0]]),
+    ...openBlockAt(first, 'try {', range[0]),
     replaceRange(block, [range[0], next.range[0]], lines('\t')),
   ];
 }

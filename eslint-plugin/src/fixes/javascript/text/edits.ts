@@ -226,6 +226,12 @@ function listLineStarts(container: Node, [start, end]: Range): number[] {
 export const indentRange = (container: Node, range: Range): DraftEdit[] =>
   listLineStarts(container, range).map((offset) => insertAt(container, offset, '\t'));
 
+/** Puts the code that opens a block above a statement and its comments, and indents from there up to an offset. */
+export function openBlockAt(first: Node, head: string, end: number): DraftEdit[] {
+  const start = startWithComments(sourceOf(first), first);
+  return [insertAt(first, start, lines(head, '\t')), ...indentRange(first.parent ?? first, [start, end])];
+}
+
 export function unindentRange(container: Node, range: Range): DraftEdit[] {
   const { indent: level } = layoutOf(container);
   return listLineStarts(container, range)

@@ -32,7 +32,7 @@ const describeLayout = once((program: Node): Layout => {
     comma !== 'none';
   const width = readConfiguredWidth(fileOf(program)) ?? measureWidth(lines);
   return {
-    indent: /^\S.*\{\s*\n(\t| {2,4})\S/m.exec(text)?.[1] ?? '  ',
+    indent: /^\S.*\{\s*\n(\t| {2,8})\S/m.exec(text)?.[1] ?? '  ',
     width: width ?? (keepsTo(lines, 100) ? 100 : 120),
     isWidthKnown: width !== undefined,
     needsBraces:

@@ -18,7 +18,8 @@ import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, Obstacle, tag } from '../../plan/draft.js';
 import { existingRef } from '../command/token-ref.js';
-import { declareBefore } from '../text/edits.js';
+import { declareBefore, lines, prepend } from '../text/edits.js';
+import { OF_NEXT_LINE } from '../import/header.js';
 import { findOperand } from './move/inputs.js';
 import type { Needs } from './move/starts.js';
 import { isRandomId, makesRandomId, writeToken, type TokenPlan } from './plan.js';
@@ -88,9 +89,26 @@ export function writeDeclaration(
     : keeps === 'value'
       ? textOf(old)
       : writeToken(plan, old, acquire.use.key, keeps === 'label' ? old : statement);
-  plan.edits.push(...tag('support', declareBefore(statement, `const ${name} = ${made};`)));
+  const code = `const ${name} = ${made};`;
+  plan.edits.push(
+    ...tag(
+      'support',
+      hasHeading(statement) ? [prepend(statement, lines(code, ''))] : declareBefore(statement, code),
+    ),
+  );
   plan.changesValue ||= !value || made !== textOf(value);
   return name;
+}
+
+/** True if a comment opens the statement's paragraph, as `// Take the lock` does. The token belongs in that paragraph. */
+function hasHeading(statement: Node): boolean {
+  const comments = sourceOf(statement).getCommentsBefore(statement);
+  const isHeading = comments[0] && sourceOf(statement).lines[comments[0].loc.start.line - 2]?.trim() === '';
+  return (
+    !!isHeading &&
+    statement.parent?.type === 'BlockStatement' &&
+    !comments.some(({ value }) => OF_NEXT_LINE.test(value) || /^\*|lockproof/.test(value))
+  );
 }
 
 /** The statement of the request before which a variable is visible to all places, or the body of an arrow function without a block. */
