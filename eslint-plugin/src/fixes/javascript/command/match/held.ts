@@ -11,9 +11,9 @@ import {
   testsOf,
 } from '../../../../semantic/flow/reply-uses.js';
 import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
-import { nodesIn } from '../../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
-import { bindingOf } from '../../../../semantic/syntax/variables.js';
+import { nodesIn, textOf } from '../../../../semantic/sources.js';
+import { nextStatement, statementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
+import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree, Variable } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { listTriesAround } from '../../../../project/description/errors.js';
@@ -37,7 +37,8 @@ export function matchHeldFlag(acquire: CallExpression, release: Node): HeldFlag 
   if (!region || outcomeAt(release, acquire) === true) return null;
   if (testsFlagSetAfter(statementOf(acquire) ?? acquire, release, region)) return null;
   const success = findSuccessBranch(acquire);
-  if (success) return { acquire, region, success, existing: findOwnFlag(acquire, region)?.name };
+  if (success)
+    return { acquire, region, success, existing: findOwnFlag({ acquire, region, success }, release)?.name };
   // A check followed by a plain SET has no reply to track until the two are merged.
   if (isDropped(acquire) && conditionsOf(statementOf(acquire) ?? acquire).length > 0)
     decline('takenUnknown', release);
@@ -70,9 +71,20 @@ export const isReachedIfRefused = (site: Site): boolean =>
   !!matchHeldFlagAt(site) || matchRefusedCallers(site).length > 0;
 
 /** The `token` of `let token = null; try { token = await lock(key); … }`, which is empty until the lock is held. */
-function findOwnFlag(acquire: CallExpression, region: Node): Variable | null {
+function findOwnFlag(
+  { acquire, region, success }: Omit<HeldFlag, 'existing'>,
+  release: Node,
+): Variable | null {
   const [test] = testsOf(acquire);
-  const variable = test?.isPositive ? holderOf(test.node) : null;
+  const next = success.isBefore ? success.statement : nextStatement(success.statement);
+  const write = next?.type === 'ExpressionStatement' ? next.expression : null;
+  // The holder's first statement may also keep the acquire's token for the release.
+  const kept =
+    write?.type === 'AssignmentExpression' &&
+    acquire.arguments.map(textOf).includes(textOf(write.right)) &&
+    holderOf(write.right);
+  const isToken = kept && readsOf(kept).some((read) => contains(release, read));
+  const variable = isToken ? kept : test?.isPositive ? holderOf(test.node) : null;
   const [declarator] = variable?.defs.map(({ node }) => node) ?? [];
   const startsEmpty =
     declarator?.type === 'VariableDeclarator' &&
