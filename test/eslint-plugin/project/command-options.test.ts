@@ -241,3 +241,8 @@ test('an unknown option hides no fault of another command', async () => {
     'wrong blindDelete',
   );
 });
+
+test('node-redis finds no options in a JSON text', async () => {
+  const acquire = 'redis.set(key, token, JSON.stringify({ NX: true, PX: 8000 }))';
+  expect(await judge('node-redis 5', { acquire })).toMatch(/^wrong .*setWithoutNx/);
+});

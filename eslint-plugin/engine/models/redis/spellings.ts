@@ -37,11 +37,14 @@ export function readSpelling(
   client: ClientVersion | null = null,
 ): SpelledCommand {
   const reader = new Reader(propertiesOf(name));
-  const args = reader.readCommand(name, written);
   const known = client?.name && isClientPackage(client.name) ? client.name : null;
-  if (!known || !client) return { args, hasUnknownOption: reader.hasUnknownProperty };
-  const words = args.slice(2).map(wordOf);
+  if (!known || !client)
+    return { args: reader.readCommand(name, written), hasUnknownOption: reader.hasUnknownProperty };
   const spellings = spellingsOf(libraryOfPackage(known), client.major ?? (name === 'set' ? 4 : Infinity));
+  // A client that takes its options as an object finds none in their JSON text.
+  const isPlainSet = name === 'set' && !spellings.includes('positional') && isJson(written[2]);
+  const args = reader.readCommand(name, isPlainSet ? written.slice(0, 2) : written);
+  const words = args.slice(2).map(wordOf);
   // `no-dialect-mismatch` judges the spelling of any other SET.
   const dependsOnSpelling =
     name === 'set' ? words.some((word) => comparisonOf(word)) : HAVE_SPELLINGS.has(name);
@@ -55,6 +58,9 @@ export function readSpelling(
       isMisspelt || !hasMethod(known, client.major, name) || (reader.hasUnknownProperty && !isWhole),
   };
 }
+
+const isJson = (value: Value | undefined): boolean =>
+  value?.kind === 'unknown' ? value.name === 'JSON.stringify' : wordOf(value).startsWith('{');
 
 const HAVE_SPELLINGS: ReadonlySet<string> = new Set(['delex', 'hsetex', 'msetex']);
 
