@@ -17,6 +17,7 @@ const EMPTY_RESULT: AnalysisResult = {
   locks: [],
   bases: [],
   undecided: [],
+  undecidedCalls: [],
   rejected: [],
   gaps: [],
   summary: { acquiredOnly: [], deletedOnly: [] },

@@ -150,3 +150,19 @@ export async function releaseLock(name, token) { return redis.eval(UNLOCK, 1, 'l
     expect(await undecidedIn(files)).toEqual(['undecided any key']);
   });
 });
+
+test("a key that may be a lock stays listed if its caller stands in the wrapper's file", async () => {
+  const source = `import { createClient } from 'redis'; const client = createClient();
+async function acquire(key) {
+  const token = crypto.randomUUID();
+  const reply = await client.sendCommand(['SET', key, token, 'NX', 'PX', '16000']);
+  return { ok: reply === 'OK', key, token };
+}
+async function release({ key }) { if ((await client) === 0) console.warn('lost', key); }
+export async function settle(id, bank) {
+  const lock = await acquire('bank:lock:' + id);
+  if (!lock.ok) return;
+  try { await bank.settle(); } finally { await release(lock); }
+}`;
+  expect(await judge({ 'job.js': source })).toEqual(['undecided bank:lock:*']);
+});

@@ -58,6 +58,8 @@ export interface AnalysisResult {
   readonly bases: readonly (Basis & { readonly keyState: KeyState })[];
   /** Keys that may be locks. They are not checked. */
   readonly undecided: readonly LockOnPath[];
+  /** The calls that lead to an undecided key. `undecided` has only the first path to each acquire. */
+  readonly undecidedCalls: readonly Node[];
   /** Keys that are not locks, with the reason. */
   readonly rejected: readonly Pick<LockOnPath, 'keyState' | 'evidence'>[];
   /** The unpaired commands, for matching with other files. */

@@ -29,7 +29,7 @@ const isRenewed = (key: ClassifiedKey): boolean =>
 export function describeOtherKeys(
   keys: readonly ClassifiedKey[],
   lifeOf: LifeOf,
-): Pick<AnalysisResult, 'undecided' | 'rejected'> {
+): Pick<AnalysisResult, 'undecided' | 'undecidedCalls' | 'rejected'> {
   const lockSites = sitesOf(keys.filter(isLock), localSite);
   const unlisted = keys.filter(({ keyState }) => !lockSites.has(localSite(keyState.acquire)));
   // A forced delete says nothing about the key's acquire, so any other verdict goes first.
@@ -41,7 +41,10 @@ export function describeOtherKeys(
   const rejected = others
     .filter(({ verdict }) => verdict === 'notALock')
     .map(({ keyState, evidence }) => ({ keyState, evidence }));
-  return { undecided: describeLocks(undecided, lifeOf), rejected };
+  const undecidedCalls = unlisted
+    .filter(({ verdict }) => verdict === 'undecided')
+    .flatMap(({ keyState }) => keyState.acquire.callStack);
+  return { undecided: describeLocks(undecided, lifeOf), undecidedCalls, rejected };
 }
 
 /** Collects the keys that this file only acquires or only deletes. Together with another file they may form a lock. */

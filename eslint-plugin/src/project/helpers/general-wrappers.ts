@@ -15,19 +15,26 @@ import { usesOf } from './uses.js';
 
 export function withoutGeneralWrappers(file: OpenFile, locks: Locks): Locks {
   if (file.language || !file.settings.imports) return locks;
-  const undecided = locks.undecided.filter((lock) => !isJudgedAtCallers(file, lock));
+  const undecided = locks.undecided.filter((lock) => !isJudgedAtCallers(file, lock, locks));
   return undecided.length === locks.undecided.length ? locks : { ...locks, undecided };
 }
 
-function isJudgedAtCallers(file: OpenFile, { acquire }: FileLock): boolean {
+function isJudgedAtCallers(file: OpenFile, { acquire }: FileLock, { analysis }: Locks): boolean {
   const wrapper = acquire && functionsAround(acquire.call).find(calledAs);
   // A wrapper that adds a namespace to its keys is known by its name.
   if (!wrapper || (acquire.pattern !== null && !commandSpec(commandName(calledAs(wrapper) ?? ''))))
     return false;
   const { uses, isComplete } = usesOf(wrapper);
-  const isJudged = ({ path, range }: Span): boolean =>
-    file.project.isChecked(path) &&
-    listKeyPassers(modelOf(file), path).some((call) => call.range.join() === range.join());
+  // An undecided caller in the wrapper's own file shares this record, and has no other.
+  const undecided = analysis.undecidedCalls.map(spanOf);
+  const isJudged = (use: Span): boolean => {
+    const isUse = ({ path, range }: Span): boolean => path === use.path && range.join() === use.range.join();
+    return (
+      file.project.isChecked(use.path) &&
+      !undecided.some(isUse) &&
+      listKeyPassers(modelOf(file), use.path).some(isUse)
+    );
+  };
   return isComplete && uses.length > 0 && uses.every(isJudged);
 }
 
