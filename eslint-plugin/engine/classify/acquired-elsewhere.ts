@@ -78,7 +78,9 @@ export function* findPreheldKeys(
           command === accesses[0]?.command &&
           (isUnlock || command.library !== null || hasReleaseNames(command, key, trace)),
       );
-    const found = access ? replayToMutation(trace, access) : findLoneRelease(trace, unpaired, setHere);
+    const found = access
+      ? replayToMutation(trace, access)
+      : findLoneRelease(trace, unpaired, setHere.size > 0);
     if (!found) continue;
     if (mutationsOf(found).length > 0) yield found;
     if (!setHere.has(found.keyState.pattern)) yield* findOtherReleases(trace, found);
@@ -90,17 +92,13 @@ function replayToMutation(trace: Trace, access: Access): HeldKey | null {
   return !held || isMutated(held) ? held : (flipToMutation(held) ?? held);
 }
 
-/** @param setHere the patterns that the file acquires. A key from state, such as `this.lease.key`, may be one of them. */
-function findLoneRelease(
-  trace: Trace,
-  accesses: readonly Access[],
-  setHere: ReadonlySet<string>,
-): HeldKey | null {
+/** @param acquiresKey true if the file acquires a key. One from state, such as `this.lease.key`, may be that key. */
+function findLoneRelease(trace: Trace, accesses: readonly Access[], acquiresKey: boolean): HeldKey | null {
   const mayBeLone = ({ command, key }: Access): boolean =>
-    mayStartRelease(command, trace) && (setHere.size === 0 || !isFromState(key));
+    mayStartRelease(command, trace) && !(acquiresKey && isFromState(key));
   for (const access of accesses.filter(mayBeLone)) {
     const held = replayToMutation(trace, access);
-    if (held && isLoneRelease(held, setHere.has('*'))) return held;
+    if (held && isLoneRelease(held, acquiresKey)) return held;
   }
   return null;
 }

@@ -36,8 +36,8 @@ export const mayStartRelease = (command: Command, { context }: Trace): boolean =
   (comparesToken(command) ||
     (readsValue(command) && command.effects.some((effect) => roleOf(command, effect) === 'compareOwner')));
 
-/** @param takesAnyKey true if the file acquires a key that its callers choose. A script for another key may be its faulty release */
-export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, takesAnyKey: boolean): boolean {
+/** @param acquiresKey true if the file acquires a key. A script for another key may be its faulty release */
+export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, acquiresKey: boolean): boolean {
   const { program, usageOf } = baselineTrace.context;
   return uses.some((use) => {
     const { command } = use;
@@ -52,7 +52,7 @@ export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, takesA
     ];
     if ([...names, wordsOf({ key: keyState.key })].some(isMarkerWord)) return false;
     if (isCompareAndDelete(use) && onlyDeletes(command, keyState) && hasReply(command))
-      return !takesAnyKey || isResultDiscarded(site);
+      return !acquiresKey || isResultDiscarded(site);
     return (
       (isNamedAsLock(command, keyState, names) || comparesOwner(compared, own, baselineTrace)) &&
       !(own && contains(program, site) && usageOf?.(own).isRunElsewhere)
