@@ -177,14 +177,17 @@ function parseFixed(file: OpenFile, change: FileChange | undefined, isAlone: boo
 
 /** Globals that fixes write. */
 export const GLOBALS = [
+  'Awaited',
   'Boolean',
   // The type in `as const`.
   'const',
   'Error',
   'JSON',
   'Math',
+  'NonNullable',
   'Number',
   'Promise',
+  'ReturnType',
   'String',
   'clearInterval',
   'console',

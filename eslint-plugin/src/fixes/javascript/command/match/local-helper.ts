@@ -21,7 +21,7 @@ import {
 import { evaluateKey } from '../../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../../semantic/types/infer.js';
 import { resolve } from '../../../../semantic/resolution/values.js';
-import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
+import { asConstant, bindingOf, declaratorOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
 import { annotatedTypeOf } from '../../text/parameters.js';
@@ -116,11 +116,19 @@ function onlySends(fn: FunctionNode, sent: RedisCommand): boolean {
   );
 }
 
-/** The annotation of a local client, if the module can name that type too. */
+/** The type of a local client, as the module can name it: its annotation, or the result of the function that provides it. */
 function writeTypeOf(client: Node): string | null {
   const [declared] = bindingOf(client)?.identifiers ?? [];
   const type = declared && !declared.optional ? annotatedTypeOf(declared) : undefined;
-  return type?.type === 'TSTypeReference' && !type.typeArguments && !isLocal(type) ? textOf(type) : null;
+  if (type)
+    return type.type === 'TSTypeReference' && !type.typeArguments && !isLocal(type) ? textOf(type) : null;
+  const value = declaratorOf(asConstant(bindingOf(client)))?.init;
+  const call = value?.type === 'AwaitExpression' ? value.argument : value;
+  if (call?.type !== 'CallExpression' || call.callee.type !== 'Identifier') return null;
+  if (call.arguments.length > 0 || call.typeArguments || isLocal(call.callee)) return null;
+  const result = `ReturnType<typeof ${call.callee.name}>`;
+  const settled = call === value ? result : `Awaited<${result}>`;
+  return isAlwaysSet(client) ? settled : `NonNullable<${settled}>`;
 }
 
 const isSameClient = (one: Node, other: Node): boolean => textOf(resolve(one)) === textOf(resolve(other));
