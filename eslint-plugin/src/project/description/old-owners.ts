@@ -52,7 +52,8 @@ function followsOneOf(call: Node, acquires: readonly Node[], depth: number): boo
     contains(activationOf(acquire), call) &&
     (acquire.range[0] < call.range[0] || functionOf(acquire) !== functionOf(call)) &&
     outcomeAt(call, acquire) !== false;
-  if (acquires.some(isOwn)) return true;
+  // A helper that acquires may also start the renewal.
+  if (acquires.includes(call) || acquires.some(isOwn)) return true;
   const wrappers = new Set(depth > 0 ? acquires.flatMap((one) => functionsAround(one).slice(-1)) : []);
   const calls = [...wrappers].flatMap((fn) => callersOf(fn).calls);
   return calls.length > 0 && followsOneOf(call, calls, depth - 1);
