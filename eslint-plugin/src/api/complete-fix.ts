@@ -13,12 +13,18 @@ import { overlaps } from '../support/spans.js';
 import type { Text } from '../support/text.js';
 import type { Span } from '../support/types.js';
 import { groupDefects, isAboutOwnership, isSameKind } from './defects.js';
-import { applyFixes, type ChooseFix, type FileToFix, type ProjectToFix } from './fix-loop.js';
+import {
+  applyFixes,
+  moveOtherRequests,
+  type ChooseFix,
+  type FileToFix,
+  type ProjectToFix,
+} from './fix-loop.js';
 
 export interface CompletionOptions {
   /** The fix that was planned for the finding. If it is unsafe, the further steps for the same kind of defect may be unsafe too. */
   readonly planned?: Rewrite | undefined;
-  /** Starts with `planned`, and leaves the other callers of a helper as they are. */
+  /** Starts with `planned`, and leaves the other keys of a helper as they are. */
   readonly leavesOtherCallers?: boolean | undefined;
   /** Called after each plan, also one that is not applied. */
   readonly onPlan?: ((finding: Finding, fix: Fix) => void) | undefined;
@@ -52,6 +58,7 @@ export async function completeFix(
   if (planned && leavesOtherCallers) {
     for (const { path, after } of planned.files) project.setText(path, after);
     record(planned);
+    for await (const { fix } of moveOtherRequests(project, planned)) record(fix);
   } else await scope.addRelated();
 
   const hasUnsafePass = planned?.kind === 'unsafe' && !leavesOtherCallers;

@@ -1,7 +1,9 @@
 /** Applies fixes in memory. Each is planned and verified on the result of all earlier ones that it may depend on. */
 import { areIndependent, chainFixes } from '../fixes/index.js';
+import { mapRange } from '../fixes/plan/apply.js';
 import type { Rewrite } from '../fixes/result.js';
 import type { FileSummary, Finding } from '../project/records/index.js';
+import type { Span } from '../support/types.js';
 import { isLeak } from './defects.js';
 
 /** A fix may uncover another finding. The bound ends two fixes that undo each other. */
@@ -16,6 +18,8 @@ export interface FileToFix {
 export interface ProjectToFix {
   readonly summarize: (file: FileToFix) => Promise<FileSummary>;
   readonly setText: (path: string, text: string) => void;
+  /** The fix that gives the request with this acquire its token. Null if it needs none, or has none that may be applied. */
+  readonly planRequest: (acquire: Span) => Promise<AppliedRewrite | null>;
 }
 
 /** Plans the fix to apply to a finding; null leaves it. */
@@ -68,15 +72,36 @@ export async function* applyFixes(
     for (let batch = await findNext(file, stuck); batch.length > 0; batch = await findNext(file, stuck)) {
       hasSkipped = stuck.size > 0;
       // The last fix of a batch has the text with all of them.
-      for (const { path, after } of batch.at(-1)?.fix.files ?? []) project.setText(path, after);
+      const last = batch.at(-1);
+      for (const { path, after } of last?.fix.files ?? []) project.setText(path, after);
       settled.clear();
       yield* batch;
+      if (last) yield* moveOtherRequests(project, last.fix);
       // A widened helper waits for one round. Its callers now have findings of their own, which are fixed a file at a time.
       if (!widened.has(file) && batch.some(movesCaller)) return void widened.add(file);
     }
     if (!hasSkipped) settled.add(file);
   }
   while (settled.size < files.length) for (const file of files) if (!settled.has(file)) yield* fixFile(file);
+}
+
+/** Follows an applied fix with those of the other requests on its key, in whichever files they are. */
+export async function* moveOtherRequests(
+  project: ProjectToFix,
+  first: Rewrite,
+): AsyncGenerator<AppliedRewrite> {
+  const changes = [...first.files];
+  for (const { path, range } of first.otherRequests ?? []) {
+    const own = changes.filter((change) => change.path === path);
+    const step = await project.planRequest({
+      path,
+      range: own.reduce((at, { edits }) => mapRange(at, edits), range),
+    });
+    if (!step || (step.fix.kind === 'unsafe' && first.kind === 'safe')) continue;
+    for (const change of step.fix.files) project.setText(change.path, change.after);
+    changes.push(...step.fix.files);
+    yield step;
+  }
 }
 
 const movesCaller = ({ finding, fix }: AppliedRewrite): boolean =>

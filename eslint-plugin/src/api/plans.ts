@@ -1,17 +1,22 @@
 /** Plans the fixes of a finding that a host names. These functions run inside a request of the session. */
 import { declineUnplanned, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.js';
+import { findTokenFinding, listLockRequests } from '../fixes/plan/lock-requests.js';
 import { REASONS } from '../fixes/reasons.js';
 import type { Declined, Fix } from '../fixes/result.js';
 import type { Finding } from '../project/records/index.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
+import { spanOf } from '../semantic/sources.js';
 import { groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';
+import { overlaps } from '../support/spans.js';
+import type { Span } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
 import { languageOfFile } from '../workspace/languages.js';
+import type { AppliedRewrite } from './fix-loop.js';
 import { withoutTexts, withTexts } from './fix-preview.js';
 import type { EditOptions } from './options.js';
 import type { Session } from './session.js';
-import { listReports } from './summarize.js';
+import { listReports, summarizeFile } from './summarize.js';
 import { QueryBudgetError } from '../semantic/budget.js';
 
 export type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
@@ -89,4 +94,22 @@ export function planToApply(session: Session, finding: FindingId, options: Apply
   return fix.kind === 'declined' || fix.files.every(({ path }) => mayEdit(path))
     ? fix
     : planBestFix(session, finding, { ...options, keepsTests: true });
+}
+
+/** The fix for the request that acquires at this place. Null if it has no race that is reported, or no fix within the host's files. */
+export function planRequest(session: Session, acquire: Span, options: EditOptions): AppliedRewrite | null {
+  const file = session.model.open(acquire.path);
+  const request = (file ? listLockRequests(file) : []).find(
+    ({ call, races }) => races && overlaps(acquire, spanOf(call)),
+  );
+  const found = request && findTokenFinding(request);
+  if (!found) return null;
+  const finding = summarizeFile(session.requestFor(found.file.path)).findings.find(
+    (each) => each.messageId === found.messageId && overlaps(each, spanOf(found.node)),
+  );
+  const fix =
+    finding &&
+    planToApply(session, finding, { ...options, fallbackCaller: spanOf(request.call), ignoresOthers: true });
+  if (!fix || fix.kind === 'declined') return null;
+  return fix.files.every(({ path }) => options.mayEdit?.(path) ?? true) ? { finding, fix } : null;
 }

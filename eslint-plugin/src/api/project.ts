@@ -14,6 +14,7 @@ import type { FileSummary, Finding, Lock } from '../project/records/index.js';
 import { resolveRule } from '../rules/levels.js';
 import { groupBy } from '../support/groups.js';
 import type { Text } from '../support/text.js';
+import type { Span } from '../support/types.js';
 import { canonicalPath } from '../workspace/canonical-path.js';
 import { CONFIG_FILE, type ProjectConfig } from '../workspace/config.js';
 import type { FileContent } from '../workspace/encoding.js';
@@ -32,6 +33,7 @@ import {
 import type { EditOptions, ProjectOptions, RequestOptions, VisitOptions } from './options.js';
 import {
   planAllFixes,
+  planRequest,
   planToApply,
   recallFix,
   withRequest,
@@ -156,6 +158,7 @@ export class Project {
           mayEdit,
           summarize: ({ path, explicit }) => this.summarize(path, { ...request, explicit }),
           planFix: (each) => this.planFix(each, { ...request, mayEdit }),
+          planRequest: (acquire) => this.planRequest(acquire, { ...request, mayEdit }),
           listCallers: async (each) => (await this.affectedLocks(each, request)).paths,
           setText: (path, text) => {
             if (!originals.has(path)) originals.set(path, this.session.workspace.store.bufferOf(path));
@@ -196,7 +199,7 @@ export class Project {
   /** Yields each chosen fix after it has been laid over its files, as by `setText`. */
   applyFixes(
     files: readonly FileToFix[],
-    { choose, ...options }: VisitOptions & { readonly choose: ChooseFix },
+    { choose, ...options }: VisitOptions & EditOptions & { readonly choose: ChooseFix },
   ): AsyncGenerator<AppliedRewrite> {
     return applyFixes(this.visit(files, options), files, choose);
   }
@@ -204,7 +207,7 @@ export class Project {
   /** Like `applyFixes`, but applies only safe fixes, and none whose result has a new finding. Such a fix counts as unsafe afterwards. */
   applySafeFixes(
     files: readonly FileToFix[],
-    { choose, ...options }: VisitOptions & { readonly choose: ChooseFix },
+    { choose, ...options }: VisitOptions & EditOptions & { readonly choose: ChooseFix },
   ): Promise<AppliedRewrite[]> {
     const dependentsOf = (paths: readonly string[]): Promise<string[]> => this.dependentsOf(paths, options);
     return this.safeFixes.apply({ ...this.visit(files, options), dependentsOf }, files, choose);
@@ -289,13 +292,25 @@ export class Project {
   }
 
   /** The project as a loop of fixes uses it, which tells the host of each file. */
-  private visit(files: readonly FileToFix[], { onFile, ...options }: VisitOptions): ProjectToFix {
+  private visit(
+    files: readonly FileToFix[],
+    { onFile, ...options }: VisitOptions & EditOptions,
+  ): ProjectToFix {
     const positions = new Map(files.map(({ path }, index) => [path, index]));
     const summarize = async ({ path, explicit }: FileToFix): Promise<FileSummary> => {
       await onFile?.(positions.get(path) ?? 0, files.length, path);
       return this.summarize(path, { ...options, explicit });
     };
-    return { summarize, setText: this.setText.bind(this) };
+    return {
+      summarize,
+      setText: this.setText.bind(this),
+      planRequest: (acquire) => this.planRequest(acquire, options),
+    };
+  }
+
+  private planRequest(acquire: Span, options: RequestOptions & EditOptions): Promise<AppliedRewrite | null> {
+    const { mayEdit = (path: string) => !this.isExcluded(path) } = options;
+    return this.session.run(acquire.path, options, () => planRequest(this.session, acquire, { mayEdit }));
   }
 
   /** Null if the finding is no longer reported, or its plan fails. */

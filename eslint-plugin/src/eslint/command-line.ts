@@ -1,8 +1,9 @@
 /** What ESLint's command line asks for. ESLint does not pass it to rules, so it is read from the process. */
 import { realpathSync } from 'node:fs';
-import { join, sep } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import { lazy } from '../support/once.js';
+import { canonicalPath } from '../workspace/canonical-path.js';
 import { attempt } from '../workspace/errors.js';
 import { readText } from '../workspace/files.js';
 import { parseJsonObject } from '../workspace/json.js';
@@ -34,9 +35,18 @@ const LONG_NAMES = { c: '--config', f: '--format', o: '--output-file' };
 const spellOut = (arg: string): string =>
   arg.replace(/^--?([cfo])(?==|$)/, (_, letter: keyof typeof LONG_NAMES) => LONG_NAMES[letter]);
 
-export const readFlags = lazy(
-  () => parseArgs({ args: process.argv.slice(2).map(spellOut), options: OPTIONS, strict: false }).values,
+const readArguments = lazy(() =>
+  parseArgs({ args: process.argv.slice(2).map(spellOut), options: OPTIONS, strict: false }),
 );
+
+export const readFlags = (): ReturnType<typeof readArguments>['values'] => readArguments().values;
+
+/** True if the command line names this file or a folder above it. A glob is not expanded. */
+export function isNamed(path: string): boolean {
+  const { positionals } = readArguments();
+  const targets = (positionals.length > 0 ? positionals : ['.']).map((each) => canonicalPath(resolve(each)));
+  return targets.some((target) => path === target || path.startsWith(target + sep));
+}
 
 const isEveryOptionKnown = lazy(() =>
   Object.keys(readFlags()).every(

@@ -22,7 +22,7 @@ import { readSettings, type LockproofSettings } from '../workspace/settings.js';
 import type { Calls, SourceCode } from '../support/types.js';
 import { buildConfigSchema } from '../rules/config-schema.js';
 import { Batch } from './batch.js';
-import { writesFixes } from './command-line.js';
+import { isNamed, writesFixes } from './command-line.js';
 import { IS_CI } from './ci-preset.js';
 import { connectToCache, isRelevantText } from './stored-reports.js';
 import { isComponent } from '../frontends/parse/components.js';
@@ -84,6 +84,11 @@ export const findLintedFile = (sourceCode: object): OpenFile | null =>
 /** The rules that ESLint runs on a linted file, by name. */
 export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => new Map());
 
+const reached = new Set<string>();
+
+/** True if this run of `eslint --fix` has yet to come to a file. */
+export const fixesLater = (path: string): boolean => writesFixes() && !reached.has(path) && isNamed(path);
+
 const NO_SETTINGS = {};
 
 const settingsByConfig = once(({ preset, settings }: ProjectConfig) =>
@@ -101,6 +106,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const { workspace } = session;
   workspace.poll(session.batch.add(filename));
   const path = workspace.pathOf(filename);
+  if (writesFixes()) reached.add(path);
   const config = workspace.configOf(path);
   if (config.excludes(path) || workspace.configOf(filename).excludes(filename)) return null;
   const settings = mergeSettings(config, context.settings.lockproof);

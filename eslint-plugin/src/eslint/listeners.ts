@@ -21,14 +21,21 @@ import { attempt, recoverFrom } from '../workspace/errors.js';
 import { adviseByHand, withRepair } from './advice.js';
 import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.js';
 import { isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.js';
-import { onlyReports } from './command-line.js';
+import { onlyReports, writesFixes } from './command-line.js';
 import { BREAKS_LOCK, examineFile, listBrokenLocks, type EnabledRules } from './dependent-locks.js';
 import { discardEslintCacheIfFixed } from './eslint-cache.js';
 import { allDirectivesOf, deferToFormerRule, directivesOf } from './former-rules.js';
-import { dropTreesWhenIdle, openLintedFile, runningRulesOf, type LintedFile } from './linted-file.js';
+import {
+  dropTreesWhenIdle,
+  fixesLater,
+  openLintedFile,
+  runningRulesOf,
+  type LintedFile,
+} from './linted-file.js';
 import { offerFix } from './offer.js';
 import { deferReports, rememberReport } from './reports.js';
 import { setRunningRules } from './running-rules.js';
+import { isLeftToOtherStep } from './steps.js';
 import { recallReports } from './stored-reports.js';
 import { SUPPRESSED_HELPER, SuppressedHelpers } from './suppressed-helpers.js';
 import { judgeFile } from './verdicts.js';
@@ -109,7 +116,8 @@ function checkFile(run: RuleRun, options: RuleOptions): readonly object[] {
   const running = RULE_DEFINITIONS.map(({ name }) => Number(runningRulesOf(linted).has(name))).join('');
   const suppressions = [stampOfSuppressions(file.root), isRecording(rule.name), onlyReports()];
   const accepted = baselineOf(model)(enabledRulesOf(linted)).listAccepted(file.path, rule.name);
-  const variant = [context.id, options, running, ...suppressions, accepted];
+  // Whether a fix in steps starts depends on the files that the run will come to.
+  const variant = [context.id, options, running, ...suppressions, accepted, writesFixes() && process.argv];
   const { descriptors, isStored } = recallReports(model, file.path, variant, compute);
   if (isStored) deferReports(context.sourceCode, compute);
   return descriptors;
@@ -157,7 +165,12 @@ function checkCode(run: RuleRun, model: Model, file: OpenFile, options: RuleOpti
   };
   const isInBaseline = ({ messageId, range }: Report): boolean =>
     baselineOf(model)(rules).accepts({ path: file.path, rule: rule.name, messageId, range });
-  const shown = reports.filter((report) => !isCovered(report) && !isInBaseline(report));
+  const shown = reports.filter(
+    (report) =>
+      !isCovered(report) &&
+      !isInBaseline(report) &&
+      !isLeftToOtherStep(context.sourceCode, rule.name, file, report),
+  );
   // An editor shows suppressed reports, and `--fix` repairs them.
   const isSuppressed = onlyReports() && shown.length <= (suppressions(rule.name).get(file.path) ?? 0);
   return shown.map((report) => {
@@ -167,7 +180,7 @@ function checkCode(run: RuleRun, model: Model, file: OpenFile, options: RuleOpti
     const { advice, ...offer } = isHidden
       ? {}
       : recoverFrom(QueryBudgetError, { advice: adviseByHand() }, () =>
-          model.trackPlan(file, () => offerFix({ ...report, file }, context.sourceCode)),
+          model.trackPlan(file, () => offerFix({ ...report, file, fixesLater }, context.sourceCode)),
         );
     const byHand = advice && withRepair(advice, report);
     return { node: report.node, ...describe(run, report, byHand), ...offer };

@@ -64,12 +64,12 @@ function describeFixes(request: FixRequest, planned: readonly Fix[]): Offer {
     .slice(best.kind === 'safe' ? 1 : 0)
     .flatMap((fix) => (fix.kind === 'declined' ? [] : toSuggestion(fix, language)));
   return {
-    ...(best.kind === 'safe' ? { fix: toFixer(best) } : { advice: adviseOn(best) }),
+    ...(best.kind === 'safe' ? { fix: toFixer(best) } : { advice: adviseBeyondFile(request) }),
     ...(suggest.length > 0 && { suggest }),
   };
 }
 
-/** `lockproof check` may edit other files too, so it can have a fix where ESLint has none. */
+/** `lockproof check` may edit other files too, so it can have a fix where ESLint has none, or only an unsafe one. */
 function adviseBeyondFile(request: FixRequest): Text {
   const error = request.file.language ? null : findParserError();
   return error ? adviseByHand(error.text) : adviseOn(respectDisableComments(request.file, planFix(request)));

@@ -92,6 +92,14 @@ export const CHANGES = {
     en: "The command now spares a lock that has another id. Requests that share this id can still end each other's lock",
     zh: '这条命令不再影响 ID 不同的锁。共用这个 ID 的请求仍可能结束彼此的锁',
   },
+  otherCaller: {
+    en: '`{{name}}` calls this helper for another key and has no safe fix, so the finding stays for it',
+    zh: '`{{name}}` 用另一个键调用这个辅助函数，且没有安全的修复，因此它的问题会继续保留',
+  },
+  otherRequest: {
+    en: '`{{name}}` takes this key too and has no safe fix. The race ends only when all requests of a key have a token',
+    zh: '`{{name}}` 也使用这个键，而它没有安全的修复。只有每个请求都有了令牌，竞态才会消除',
+  },
   ownerAssumed: {
     en: 'The lock is released only if this parameter or field has the value that the acquire stored',
     zh: '只有这个参数或字段收到加锁时写入的值，锁才会被释放',

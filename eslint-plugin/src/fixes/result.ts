@@ -1,6 +1,6 @@
 /** The result of planning a fix. It is plain data, so it can be sent between threads. */
 import type { Text } from '../support/text.js';
-import type { Range } from '../support/types.js';
+import type { Range, Span } from '../support/types.js';
 import type { Reason } from './reasons.js';
 import type { Title } from './titles.js';
 
@@ -31,8 +31,10 @@ export interface Rewrite {
   readonly notes: readonly Text[];
   /** Files that import `lockproof` afterwards although their package does not depend on it yet. */
   readonly needsRuntime: readonly string[];
+  /** The acquires of further requests that race on the same key. The lock is whole once they have moved too, as `applyFixes` sees to. */
+  readonly otherRequests?: readonly Span[];
   /** Absent if the fix has to be applied on its own. */
-  readonly footprint?: Footprint;
+  readonly footprint?: Footprint | undefined;
 }
 
 /** What a fix of one file depends on. */

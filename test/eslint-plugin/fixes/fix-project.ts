@@ -53,7 +53,7 @@ export const manifest = (hasRuntime: boolean, more: object = {}): string =>
 export const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
 
 /** The manual promises that ESLint's fixes rest after this many runs. */
-const MAX_RUNS = 3;
+export const MAX_ESLINT_RUNS = 3;
 
 /** @throws if a result does not parse, or the fixes do not converge */
 export async function fixProject(given: Files, options: FixOptions = {}): Promise<Fixed> {
@@ -95,7 +95,11 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
       }
     };
     if (!options.singleFile) await apply(paths);
-    for (let run = 0, before = -1; options.singleFile && run < MAX_RUNS && before < applied.length; run++) {
+    for (
+      let run = 0, before = -1;
+      options.singleFile && run < MAX_ESLINT_RUNS && before < applied.length;
+      run++
+    ) {
       before = applied.length;
       for (const path of paths.toSorted()) await apply([path]);
     }

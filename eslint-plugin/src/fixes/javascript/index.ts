@@ -10,7 +10,6 @@ import {
   caveatAt,
   isDraft,
   Obstacle,
-  selectCopies,
   type Candidate,
   type Draft,
   type DraftEdit,
@@ -41,17 +40,11 @@ export const listAlternatives = (request: FixRequest): Candidate[] =>
 function finishDraft(request: FixRequest, candidate: Candidate): Candidate {
   if (!isDraft(candidate)) return candidate;
   const firstStep = (path: string): Candidate =>
-    finishDraft(request, findFirstStep(request, candidate, path));
+    finishDraft(
+      request,
+      catchObstacle(() => candidate.firstStep?.(path) ?? null),
+    );
   return catchObstacle(() => cleanUpDraft(request.file, { ...candidate, firstStep }));
-}
-
-/** Without a move, a fix has a step if it edits only the reported file and, in one other, adds the copy of a wrapper. */
-function findFirstStep({ file }: FixRequest, draft: Draft, path: string): Candidate {
-  const { firstStep, edits } = draft;
-  if (firstStep) return catchObstacle(() => firstStep(path));
-  const isPossible =
-    path !== file.path && edits.every((edit) => [file.path, path].includes(edit.path ?? file.path));
-  return isPossible && !draft.signatures?.length ? selectCopies(draft, path) : null;
 }
 
 /** Removes what the edits leave unused, and lays out the blocks that they break. */

@@ -42,6 +42,8 @@ export interface Assessment {
   readonly isFaithful: boolean;
   /** True if nothing but a premise, or a flag in front of the release, keeps the fix from being safe. */
   readonly isVerified: boolean;
+  /** Set if the fix would be safe but for another request of its key. It names that request. */
+  readonly inTheWay?: Text;
 }
 
 /** @throws {Obstacle} if the edits conflict, or do not remove the finding */
@@ -117,7 +119,7 @@ function layOut(file: OpenFile, change: FileChange): FileChange {
 /** Verifiers hold trees and traces that no cache weighs. Two generations are kept, so the latest always survive. */
 const VERIFIERS_PER_GENERATION = 8;
 /** By analysis. The findings of one lock come in a row and share their edits. */
-let lastVerifiers = new WeakMap<object, { id: string; verifiers: Verifiers }>();
+let lastVerifiers = new WeakMap<object, { id: string; generation: object; verifiers: Verifiers }>();
 let olderVerifiers = lastVerifiers;
 let verifiedAnalyses = 0;
 
@@ -128,11 +130,13 @@ export function verifiersFor(
 ): Verifiers {
   const last = lastVerifiers.get(file.locks()) ?? olderVerifiers.get(file.locks());
   const id = [!!moved, ...files.map(({ after }) => after)].join('\0');
-  if (last?.id === id) return last.verifiers;
+  // A caller's file may have been parsed again since, and its old tree has none of the draft's nodes.
+  const generation = file.project.generation();
+  if (last?.id === id && last.generation === generation) return last.verifiers;
   if (!lastVerifiers.has(file.locks()) && ++verifiedAnalyses % VERIFIERS_PER_GENERATION === 0)
     [olderVerifiers, lastVerifiers] = [lastVerifiers, new WeakMap()];
   const verifiers = createVerifiers(file, files, moved ? [] : signatures, moved);
-  lastVerifiers.set(file.locks(), { id, verifiers });
+  lastVerifiers.set(file.locks(), { id, generation, verifiers });
   return verifiers;
 }
 
@@ -267,7 +271,7 @@ export function declineFix(
 const lineOf = (file: OpenFile, { path, range }: Span): number =>
   readText(file, path).slice(0, range[0]).split('\n').length;
 
-function withLocation(text: Text, file: OpenFile, at: Span | null | undefined): Text {
+export function withLocation(text: Text, file: OpenFile, at: Span | null | undefined): Text {
   if (!at) return text;
   markRead(at.path);
   const line = lineOf(file, at);

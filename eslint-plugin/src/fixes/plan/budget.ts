@@ -10,13 +10,17 @@ const STEPS_PER_PLAN = 500_000;
 let stepsLeft: number | null = null;
 
 /** A plan within a plan shares its budget. */
-export function withPlanBudget<T>(plan: () => T): T {
-  if (stepsLeft !== null) return plan();
+export const withPlanBudget = <T>(plan: () => T): T =>
+  stepsLeft === null ? withOwnPlanBudget(plan) : plan();
+
+/** For a plan that is kept, and so must not depend on who has asked for it. */
+export function withOwnPlanBudget<T>(plan: () => T): T {
+  const outer = stepsLeft;
   stepsLeft = STEPS_PER_PLAN;
   try {
     return plan();
   } finally {
-    stepsLeft = null;
+    stepsLeft = outer;
   }
 }
 

@@ -115,6 +115,8 @@ export interface Draft {
   readonly notes?: readonly Caveat[];
   /** Set if the draft stores a new token: the way to each command that expects it. A route that nothing calls has no acquires. */
   readonly tokenRoutes?: readonly Route[];
+  /** Set with `tokenRoutes`: the files in which further requests may take the same key. */
+  readonly listKeyFiles?: () => readonly string[];
   /** Functions whose parameters change. */
   readonly signatures?: readonly Span[];
   /** The request that gets a token while others may keep the finding. It is verified instead of that. */
@@ -134,31 +136,6 @@ export type PreviewDraft = Omit<Draft, 'edits'> & { readonly edits: readonly Edi
 
 export function addCaveats(draft: Draft, caveats: readonly Caveat[]): Draft {
   return { ...draft, caveats: [...(draft.caveats ?? []), ...caveats] };
-}
-
-/** The part of a draft in one file, without what only the whole can show. */
-export const selectFile = (
-  { title, edits, signatures = [], importsRuntime = [] }: Draft,
-  path: string,
-): Draft => ({
-  title,
-  edits: edits.filter((edit) => edit.path === path),
-  signatures,
-  importsRuntime: importsRuntime.filter((one) => one === path),
-});
-
-export const listFilesWithCopies = ({ edits }: Draft): string[] => [
-  ...new Set(
-    edits.flatMap(({ tags, path }) => (tags.some(({ kind }) => kind === 'declareCopy') && path ? path : [])),
-  ),
-];
-
-/** The step that only declares the copies of wrappers. Null unless they are all in this file, since one may call or override another. */
-export function selectCopies(draft: Draft, path: string): Draft | null {
-  const [home, another] = listFilesWithCopies(draft);
-  const step = selectFile({ ...draft, title: 'acceptToken' }, path);
-  const onlyInserts = step.edits.every(({ range: [start, end] }) => start === end);
-  return home === path && !another && onlyInserts ? step : null;
 }
 
 /** Why a draft cannot be written. Matchers and writers throw it from any depth; `catchObstacle` turns it into a value. */

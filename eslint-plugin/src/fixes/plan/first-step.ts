@@ -1,30 +1,76 @@
 /** ESLint cannot edit other files. Of a fix that has to, it gets a first step, and the findings that follow have the rest. */
+import { TOKEN_DEFECTS } from 'lockproof-engine';
+import { listRacingRuns, type RacingRun } from '../../project/description/racing-runs.js';
+import type { Span } from '../../support/types.js';
+import { isBetweenSteps } from '../javascript/token/tighten/marker.js';
 import type { FixRequest } from '../request.js';
 import type { Rewrite } from '../result.js';
 import { assessDraft, type Assessment } from './assess.js';
 import { isDraft, type Draft } from './draft.js';
+import { requestOfRun } from './lock-requests.js';
 import { createVerifiers } from './verify.js';
+import type { HasSafeFix } from './whole-lock.js';
 
 const MAX_COMPARED_CALLERS = 2;
 
+const RACES = [...TOKEN_DEFECTS, 'blindDelete', 'blindRenew', 'compareInClient', 'compareThenRenew'] as const;
+
+/** The runs that reach a helper's finding from other files. Each gets findings of its own once the helper takes a token. */
+const listOutsideRuns = ({ file, node }: FixRequest): RacingRun[] =>
+  [...listRacingRuns(file, node)].filter((run) => run.file.path !== file.path);
+
+/** A place in another file that a draft edits, or that it gives a finding. */
+export function findForeignChange(
+  request: FixRequest,
+  { edits, moved, signatures }: Draft,
+): Span | undefined {
+  const { file } = request;
+  const edit = edits.find(({ path = file.path }) => path !== file.path);
+  if (edit?.path) return { path: edit.path, range: edit.range };
+  const [run] = moved && signatures?.length ? listOutsideRuns(request) : [];
+  return run && { path: run.file.path, range: [0, 0] };
+}
+
 /**
- * A step is as safe as the whole fix that it leads to, and need not remove the finding. Null if there is none, or if the callers that
- * have yet to move would notice it.
+ * A step need not remove the finding. Null unless the whole fix is safe, ESLint can finish it, and the callers that have yet to move
+ * notice nothing of the step.
  * @throws {Obstacle} if the whole fix fails
  */
 export function assessFirstStep(
   request: FixRequest,
   whole: Draft,
-  path: string,
   verify: boolean,
+  hasSafeFix: HasSafeFix,
 ): Assessment | null {
-  const step = whole.firstStep?.(path) ?? null;
+  const { file, node, cause } = request;
+  // The move of a single request may have to leave the fallback, so it only continues what a whole move has begun.
+  const isBegun = !!cause && isBetweenSteps(cause);
+  const step =
+    whole.caveats?.length || (whole.moved && !isBegun) ? null : (whole.firstStep?.(file.path) ?? null);
   if (!isDraft(step)) return null;
-  const end = assessDraft(request, whole, verify, false);
+  const acquires = (whole.tokenRoutes ?? []).flatMap(({ site }) => site.partners.map(({ use }) => use.call));
+  const runs = [...new Set([node, ...acquires])].flatMap((call) => [...listRacingRuns(file, call)]);
+  if (!isBegun && !canFinish(request, whole, runs)) return null;
+  if (assessDraft(request, whole, verify, false).fix.kind !== 'safe') return null;
+  const requests = isBegun ? [] : runs.flatMap((run) => requestOfRun(run) ?? []);
+  if (!requests.every((other) => other.file.path === file.path || hasSafeFix(other, true))) return null;
   const own = assessDraft({ ...request, finding: undefined }, step, verify, false);
-  if (verify && changesCallers(request, whole, own.fix)) return null;
-  const { kind, changes, notes } = end.fix;
-  return kind === 'safe' ? own : { ...end, fix: { ...own.fix, kind, changes, notes } };
+  return own.fix.kind === 'safe' && !(verify && changesCallers(request, whole, own.fix)) ? own : null;
+}
+
+/** Each further file of the fix needs a report to carry its step. In between it gets one, and that must not be more than the helper has now. */
+function canFinish({ file, fixesLater }: FixRequest, { edits }: Draft, runs: readonly RacingRun[]): boolean {
+  const others = new Set(runs.map((run) => run.file.path).filter((path) => path !== file.path));
+  const edited = new Set(edits.flatMap(({ path = file.path }) => (path === file.path ? [] : path)));
+  if (others.size !== edited.size || ![...edited].every((path) => others.has(path))) return false;
+  const calls = new Set(
+    runs.flatMap(({ lock }) => lock.commands.flatMap(({ command }) => command.callStack)),
+  );
+  const own = file
+    .locks()
+    .findingsOf(...RACES)
+    .filter(({ reportedCall }) => calls.has(reportedCall.call));
+  return [...others].filter((path) => !fixesLater?.(path)).length <= own.length;
 }
 
 function changesCallers({ file }: FixRequest, { edits }: Draft, { files }: Rewrite): boolean {

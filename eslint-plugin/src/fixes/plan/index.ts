@@ -1,6 +1,10 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the best reason. */
 import { countAsPlan } from '../../project/cache/work.js';
-import type { Span } from '../../support/types.js';
+import { spanOf } from '../../semantic/sources.js';
+import { getOrInsert } from '../../support/groups.js';
+import { lazy, once } from '../../support/once.js';
+import type { Text } from '../../support/text.js';
+import type { Node, Span } from '../../support/types.js';
 import { fixerOf } from '../javascript/fixers.js';
 import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { StrategyName } from '../javascript/strategies.js';
@@ -8,26 +12,28 @@ import { REASONS } from '../reasons.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
 import { assessDraft, declineFix, type Assessment } from './assess.js';
-import { withPlanBudget } from './budget.js';
+import { withOwnPlanBudget, withPlanBudget } from './budget.js';
 import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
-import { assessFirstStep } from './first-step.js';
+import { assessFirstStep, findForeignChange } from './first-step.js';
 import { expects } from './kinds.js';
+import { findTokenFinding } from './lock-requests.js';
 import { publishStage } from './stages.js';
 import { planTokenFirst } from './token-first.js';
+import { addChange, assessWholeLock, type HasSafeFix } from './whole-lock.js';
 
 export interface PlanOptions {
   /** False skips the verifier: the result then predicts a fix, and must not be applied. */
   readonly verify?: boolean | undefined;
   /** For ESLint, which cannot edit other files. */
   readonly singleFile?: boolean | undefined;
-  /** With `singleFile`: the file of a helper, which may be edited instead of the reported one. */
-  readonly stepIn?: string | undefined;
   /** For a helper's finding: fixes only the lock that makes this call. */
   readonly caller?: Span | undefined;
   /** For a helper's finding: fixes all of its locks if that is possible, and otherwise the one that makes this call. */
   readonly fallbackCaller?: Span | undefined;
   /** Names the tests that the fix would break, instead of updating them. */
   readonly keepsTests?: boolean | undefined;
+  /** Judges the fix of one request, whatever becomes of the others on its key. */
+  readonly ignoresOthers?: boolean | undefined;
 }
 
 /** The answer for a finding that has gone, or whose planning has thrown. */
@@ -58,6 +64,7 @@ export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[]
 export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix; draft: Draft | null } {
   let unsafe: { fix: Rewrite; draft: Draft } | undefined;
   let hasFaithful = false;
+  let inTheWay: Text | undefined;
   const refusalsByRank: (Obstacle | undefined)[] = [];
   const { caller, fallbackCaller, singleFile } = options;
   for (const [strategy, draft] of candidatesFor({ ...request, caller, fallbackCaller })) {
@@ -76,7 +83,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     // A rewrite may add a finding by dropping a check, which a draft that only narrows the command keeps.
     if (hasFaithful && !(isDraft(draft) && expects(draft, 'narrows'))) continue;
     if (unsafe && !mayImprove(request, draft, unsafe.draft)) continue;
-    const result = assess({ ...request, singleFile }, draft, options);
+    const result = assess({ ...request, singleFile, caller: caller ?? fallbackCaller }, draft, options);
     if (result && result !== draft)
       publishStage('verify', () =>
         result instanceof Obstacle ? result : [result.fix.kind, ...result.fix.changes.map(({ en }) => en)],
@@ -86,6 +93,8 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     if (result instanceof Obstacle) refusalsByRank[rankRefusal(strategy, result)] ??= result;
     else if (!result || !isDraft(draft)) continue;
     else if (result.fix.kind === 'safe') return { fix: result.fix, draft };
+    // A fix that is at hand may move all requests, but does not name the one that is in the way.
+    else if (unsafe && result.inTheWay) inTheWay ??= result.inTheWay;
     // A later draft would only narrow the command, and keep a check that hides the loss, or a token that requests share.
     else if (result.isVerified && (expects(draft, 'narrows') || (result.isFaithful && draft.tokenRoutes)))
       return hasFaithful && unsafe ? unsafe : { fix: result.fix, draft };
@@ -94,7 +103,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
       hasFaithful = result.isFaithful;
     }
   }
-  if (unsafe) return unsafe;
+  if (unsafe) return inTheWay ? { ...unsafe, fix: addChange(unsafe.fix, inTheWay) } : unsafe;
   const obstacle = refusalsByRank.find(Boolean) ?? new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
   return { fix: declineFix(request, obstacle), draft: null };
 }
@@ -141,15 +150,40 @@ function candidatesFor(request: FixRequest): Iterable<[StrategyName | null, Cand
 function assess(
   request: FixRequest,
   candidate: Candidate,
-  { verify = true, singleFile, stepIn = request.file.path, keepsTests }: PlanOptions,
+  options: PlanOptions,
 ): Assessment | Obstacle | null {
   if (!isDraft(candidate)) return candidate;
-  const edited = candidate.edits.map(({ path = request.file.path, range }) => ({ path, range }));
-  const foreign = singleFile && edited.find(({ path }) => path !== stepIn);
-  if (!foreign)
-    return catchObstacle(() => assessDraft(request, candidate, verify, !singleFile && !keepsTests));
-  return (
-    catchObstacle(() => assessFirstStep(request, candidate, stepIn, verify)) ??
-    new Obstacle(candidate.caveats?.length ? 'callersToken' : 'otherFiles', foreign)
-  );
+  const { verify = true, singleFile, keepsTests, ignoresOthers } = options;
+  const foreign = singleFile && findForeignChange(request, candidate);
+  if (foreign)
+    return (
+      catchObstacle(() => assessFirstStep(request, candidate, verify, askOthers({ verify }))) ??
+      new Obstacle(candidate.caveats?.length ? 'callersToken' : 'otherFiles', foreign)
+    );
+  return catchObstacle(() => {
+    const own = assessDraft(request, candidate, verify, !singleFile && !keepsTests);
+    return ignoresOthers ? own : assessWholeLock(request, candidate, own, askOthers(options));
+  });
 }
+
+/** Each request of a key asks about all others, so the answers are kept until a file changes. */
+const answersOf = once(() => once<Node, Map<string, () => boolean>>(() => new Map()));
+
+/** Plans the fix of another request by itself. */
+const askOthers =
+  ({ verify, singleFile }: PlanOptions): HasSafeFix =>
+  (other, movesAlone) => {
+    const call = spanOf(other.call);
+    const options = {
+      verify,
+      singleFile,
+      ignoresOthers: true,
+      [movesAlone ? 'caller' : 'fallbackCaller']: call,
+    };
+    const plan = (): boolean => {
+      const request = findTokenFinding(other);
+      return !!request && withOwnPlanBudget(() => chooseFix(request, options)).fix.kind === 'safe';
+    };
+    const answers = answersOf(other.file.project.generation())(other.call);
+    return getOrInsert(answers, JSON.stringify(options), () => lazy(plan))();
+  };

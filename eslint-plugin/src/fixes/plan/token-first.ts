@@ -1,5 +1,7 @@
 /** Renewal needs a token, stored by one SET. For another lock its fix is the fix of that; the finding stays, and its next fix renews. */
 import { TOKEN_DEFECTS, type Defect } from 'lockproof-engine';
+import type { OpenFile } from '../../project/interfaces.js';
+import type { Node } from '../../support/types.js';
 import { findFile } from '../../semantic/sources.js';
 import type { FixRequest } from '../request.js';
 import type { Fix } from '../result.js';
@@ -23,7 +25,8 @@ export function planTokenFirst(
   const step = own.kind === 'declined' && FIRST_STEPS[own.reason];
   if (!step) return own;
   let reason: Fix | undefined;
-  for (const first of listRequests(request, step.defects)) {
+  const calls = request.lock?.commands.flatMap(({ command }) => command.callStack) ?? [];
+  for (const first of listFixRequests(request.file, calls, step.defects)) {
     const isOwnFile = first.file === request.file;
     if (singleFile && !isOwnFile) break;
     const fix = plan(first);
@@ -44,16 +47,19 @@ export function planTokenFirst(
   return reason ?? own;
 }
 
-/** This lock's findings with these defects: those at its own calls first, then those in its helpers. */
-function* listRequests({ file, lock }: FixRequest, defects: readonly Defect[]): Generator<FixRequest> {
-  const calls = new Set(lock?.commands.flatMap(({ command }) => command.callStack));
-  for (const path of new Set([file.path, ...[...calls].flatMap((call) => findFile(call)?.path ?? [])])) {
+/** The findings with these defects at the calls of a lock: those of its own file first, then those in its helpers. */
+export function* listFixRequests(
+  file: OpenFile,
+  calls: readonly Node[],
+  defects: readonly Defect[],
+): Generator<FixRequest> {
+  for (const path of new Set([file.path, ...calls.flatMap((call) => findFile(call)?.path ?? [])])) {
     const home = path === file.path ? file : file.open(path);
     if (!home) continue;
     const reached = home
       .locks()
       .findingsOf(...defects)
-      .filter(({ reportedCall }) => calls.has(reportedCall.call));
+      .filter(({ reportedCall }) => calls.includes(reportedCall.call));
     for (const { defect, reportedCall, lock: own, finding, cause } of reached)
       yield { file: home, messageId: defect, node: reportedCall.call, lock: own, finding, cause };
     // The helper already takes a token, so its own findings are about other callers.

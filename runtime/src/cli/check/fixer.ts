@@ -23,7 +23,7 @@ export async function fixInMemory({ files, isExcluded }: Selection, context: Run
       if (fix.kind === 'declined' || (fix.kind === 'unsafe' && skipsUnsafe)) return null;
       return fix.files.every(({ path }) => mayEdit(path)) ? fix : null;
     };
-    const request = { ...progress.request, choose };
+    const request = { ...progress.request, mayEdit, choose };
     const applied = skipsUnsafe
       ? await project.applySafeFixes(files, request)
       : project.applyFixes(files, request);

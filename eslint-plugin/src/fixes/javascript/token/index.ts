@@ -1,7 +1,9 @@
 /** Gives a lock a token: describe it, select all of its requests or one, find a carrier, and draft the fix. */
+import { listFaultyCommands } from 'lockproof-engine';
 import { outlineScript } from 'lockproof-engine/lua';
 import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
+import { listRacingRuns } from '../../../project/description/racing-runs.js';
 import {
   isAcquire,
   isPaired,
@@ -13,10 +15,11 @@ import {
 } from '../../../project/description/sites/index.js';
 import { readsOnlyFields, scriptTextOf } from '../../../project/description/uses/roles.js';
 import type { OpenFile } from '../../../project/interfaces.js';
+import { recordOf } from '../../../project/key-search/index.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { memoize } from '../../../semantic/memoize.js';
 import { PROJECT, WITH_TESTS } from '../../../semantic/reach.js';
-import { spanOf } from '../../../semantic/sources.js';
+import { fileOf, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { weighUses } from '../../plan/concerns.js';
 import {
@@ -148,7 +151,7 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
     ...written,
     title: request ? 'passToken' : titleOf(plan),
     caveats: [...caveats, ...doubts],
-    ...(plan.changesValue && { tokenRoutes: leader ? [] : routes }),
+    ...(plan.changesValue && { tokenRoutes: leader ? [] : routes, listKeyFiles: () => listKeyFiles(lock) }),
     ...(request && {
       moved: asMoved(request),
       notes: [...(written.notes ?? []), ...listLastingFallbacks(plan, request.route)],
@@ -159,6 +162,18 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
     }),
   };
   return releaseOnce(draft, sites, plan.names);
+}
+
+/** A request's description has only its own commands. Others name its key, or share its helper. */
+function listKeyFiles({ request, all, sites }: SelectedLock): string[] {
+  if (!request) {
+    const others = all.filter((site) => isAcquire(site) && !sites.includes(site));
+    return others.flatMap(pairedSitesOf).map(({ call }) => fileOf(call).path);
+  }
+  const { file, lock, sighting } = request;
+  const [faulty] = listFaultyCommands(sighting);
+  const runs = faulty ? [...listRacingRuns(file, faulty.site)] : [];
+  return [...recordOf(file, lock).uses, ...runs.map((run) => run.file)].map(({ path }) => path);
 }
 
 const readsFields = (use: ReturnType<SelectedLock['listOtherUses']>[number]): boolean =>

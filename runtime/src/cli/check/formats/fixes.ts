@@ -69,11 +69,12 @@ export function printFixes(plan: FixPlan, run: Run): void {
 
 const MAX_NAMED_LOCKS = 5;
 
-/** Names the locks whose findings stand above, since those may have scrolled away. */
-function printLeft({ result: { locks, findings }, terminal, texts: { check } }: Run): void {
+/** Names the locks that are still wrong. Their findings may have scrolled away, or a baseline may hide them. */
+function printLeft({ result: { locks, findings, baseline }, terminal, texts: { check } }: Run): void {
   const reported = new Set(findings.map(findingId));
   const left = locks.flatMap((lock) => {
-    const finding = lock.findings.find((each) => reported.has(findingId(each)));
+    const accepted = baseline ? (lock.findings.find(({ cause }) => cause) ?? lock.findings[0]) : undefined;
+    const finding = lock.findings.find((each) => reported.has(findingId(each))) ?? accepted;
     if (!finding) return [];
     // A helper's finding may know a pattern that the record of its caller lacks.
     const name = nameLock({ ...lock, keyPattern: lock.keyPattern ?? finding.keyPattern });

@@ -7,15 +7,18 @@
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { directivesIn } from '../../../../frontends/parse/observed.js';
+import { functionsAround } from '../../../../semantic/syntax/ast.js';
 import { inputOf, type Input } from '../../../../semantic/syntax/inputs.js';
 import { commandsIn, nodesIn, sourceOf } from '../../../../semantic/sources.js';
 import { servesData } from '../../../../semantic/strings/passed-keys.js';
-import type { FunctionNode, Program, TSESTree } from '../../../../support/types.js';
+import type { FunctionNode, Node, Program, TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { declarationOf, dropComments } from '../../text/comments.js';
 import { insertBefore, removeLines } from '../../text/edits.js';
 
 const MARKER = /^\s*lockproof:\s*optional\s+([\w$]+)/;
+const REMARK = '(until every caller passes one)';
+const REMARK_OF_STEP = '(run eslint --fix again to finish)';
 
 const findMarker = (fn: FunctionNode): TSESTree.Comment | undefined =>
   sourceOf(fn)
@@ -40,7 +43,17 @@ export const listMarkedInputs = (program: Program): Input[] =>
 export const addMarker = (fn: FunctionNode, name: string): DraftEdit[] =>
   findMarker(fn) || commandsIn(fn).some(({ keys }) => keys.some(servesData))
     ? []
-    : [insertBefore(declarationOf(fn), `// lockproof: optional ${name} (until every caller passes one)`)];
+    : [insertBefore(declarationOf(fn), `// lockproof: optional ${name} ${REMARK}`)];
+
+/** The first of ESLint's steps says that the others will follow. */
+export const markAsStep = <Edit extends DraftEdit>(edit: Edit): Edit => ({
+  ...edit,
+  text: edit.text.replace(REMARK, REMARK_OF_STEP),
+});
+
+/** True in a helper that ESLint has begun to fix, after showing that all of its callers can follow. */
+export const isBetweenSteps = (node: Node): boolean =>
+  functionsAround(node).some((fn) => findMarker(fn)?.value.includes(REMARK_OF_STEP));
 
 export function removeMarker(fn: FunctionNode): DraftEdit[] {
   const marker = findMarker(fn);
