@@ -30,9 +30,10 @@ import { findNamedFunction, hasLockPart, listNamesOf } from './names.js';
 
 type HeldKey = Pick<KeyOnPath, 'baselineTrace' | 'keyState' | 'uses'>;
 
-/** True if a command compares the value of a key, so that a replay as its holder may show a release. */
+/** True if a command compares the value of its only key, so that a replay as its holder may show a release. */
 export const mayStartRelease = (command: Command, { context }: Trace): boolean =>
   !context.hasThreads &&
+  new Set(command.effects.map(({ key }) => key.id)).size === 1 &&
   (comparesToken(command) ||
     (readsValue(command) && command.effects.some((effect) => roleOf(command, effect) === 'compareOwner')));
 
