@@ -114,7 +114,6 @@ export const REASONS = {
     en: 'a `goto` would jump over the new token: declare the token above it',
     zh: '`goto` 会跳过新令牌的声明：请在它之前声明令牌',
   },
-  largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
   lockState: {
     en: 'a fix would change how long the lock is held: compare the token in the release, and leave the release where it is',
     zh: '自动修复会改变持锁时间：请在释放时比较令牌，并保持释放的位置不变',
@@ -143,10 +142,6 @@ export const REASONS = {
   notReported: {
     en: 'the finding is no longer reported',
     zh: '这个问题已不再被报告',
-  },
-  errorUnhandled: {
-    en: 'a caller ignores the promise, so a new error could end the process: return when the renewal fails',
-    zh: '有调用方忽略了这个 Promise，新抛出的错误可能导致进程退出：请在续期失败时直接返回',
   },
   onTimer: {
     en: 'an error thrown in a timer would not reach the work: set a flag there, and test it before each step of the work',
@@ -206,10 +201,6 @@ export const REASONS = {
     en: 'the file has more than 200 locks: split it into smaller files',
     zh: '这个文件里的锁超过了 200 把：请把它拆成较小的文件',
   },
-  recursiveHelper: {
-    en: 'the helpers call each other in a cycle: pass the token through each of these calls',
-    zh: '辅助函数之间循环调用：请在每次调用中传递令牌',
-  },
   refusesOwner: {
     en: 'the owner may acquire again, and would then be refused: after a refusal, go on only if the key has this owner',
     zh: '持有者可能再次加锁，修复后它会被拒绝：加锁失败后，仅当键里存的是这个持有者时才继续',
@@ -237,10 +228,6 @@ export const REASONS = {
   sharedLine: {
     en: 'a statement shares its line with other code: give it a line and a block of its own',
     zh: '有一条语句与其他代码同行：请让它单独占一行，并放进自己的代码块',
-  },
-  sharedScript: {
-    en: 'other code may run the same script: give this release a script of its own that compares the token',
-    zh: '其他代码也可能执行同一个脚本：请给这次释放单独写一个比较令牌的脚本',
   },
   sharedState: {
     en: 'the token is kept where the next acquire of this process overwrites it: return it from the acquire, and pass it to the release',

@@ -1,14 +1,13 @@
 /** Selects the tests that are worth parsing for a change: a large project has thousands, and few of them have a double. */
 import { defineSearch } from '../../../semantic/searches.js';
 import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.js';
-import { addTo } from '../../../support/groups.js';
 import { escapeRegExp } from '../../../support/regexp.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
 import type { TextFilter } from '../../../workspace/source-index.js';
 import { defineFact, defineFacts, matching } from '../../../workspace/text-facts.js';
 import type { Caveat } from '../../plan/draft.js';
-import { findGeneratedDouble, mocksCrypto } from './doubles.js';
+import { findGeneratedDouble, mocksCrypto } from '../../../project/description/tests/doubles.js';
 import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.js';
 import { isUse, sharedFactoryOf } from '../../../project/description/tests/shared-factories.js';
 import {
@@ -19,11 +18,8 @@ import {
 } from '../../../project/description/tests/stubs.js';
 import { openSuite, type Suite } from '../../../project/description/tests/suite.js';
 import {
-  followImports,
-  importsUnknownFile,
   indexTests,
-  listLoadedByCall,
-  mayNameFile,
+  mayImport,
   packageFolderOf,
   withImporters,
   type TestIndex,
@@ -168,29 +164,4 @@ function listEntriesWith(project: Sources, tests: TestIndex, files: readonly str
   return [...tests.entries].filter(
     (entry) => found.has(entry) || folders.some((folder) => foldersAbove(entry).includes(folder)),
   );
-}
-
-/** Returns a test for whether a test file imports one of the targets, directly or not. */
-function mayImport(project: Sources, targets: readonly string[]): (entry: string) => boolean {
-  const related = new Set(targets);
-  const followed = new Set<string>();
-  const importers = new Map<string, string[]>();
-  return (entry) => {
-    if (importsUnknownFile(project, entry) && targets.some((path) => mayNameFile(project, entry, path)))
-      return true;
-    const starts = [entry, ...listLoadedByCall(project, entry)];
-    const added = followImports(project, starts, (path) => !followed.has(path));
-    const found = new Set<string>();
-    for (const path of added) {
-      followed.add(path);
-      for (const imported of project.importsOf(path))
-        if (related.has(imported)) found.add(path);
-        else addTo(importers, imported, path);
-    }
-    for (const path of found) {
-      related.add(path);
-      for (const importer of importers.get(path) ?? []) found.add(importer);
-    }
-    return starts.some((path) => related.has(path));
-  };
 }

@@ -22,7 +22,7 @@ import {
   listStandIns,
   mocksCrypto,
   providesReceiver,
-} from './doubles.js';
+} from '../../../project/description/tests/doubles.js';
 import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.js';
 import { mayRun } from '../../../project/description/tests/runs.js';
 import { listScriptDoubts, listUnusedMockDoubts } from './scripts.js';

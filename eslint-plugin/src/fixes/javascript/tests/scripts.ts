@@ -14,7 +14,11 @@ import {
   writeGeneratedAnswering,
 } from './answering.js';
 import { methodOf, type ChangedUse } from './change.js';
-import { findGeneratedDouble, listManualMocksOf, listStandIns } from './doubles.js';
+import {
+  findGeneratedDouble,
+  listManualMocksOf,
+  listStandIns,
+} from '../../../project/description/tests/doubles.js';
 import { isCompleted, listGeneratedVariables } from './generated-variable.js';
 import { hasOwnEval, sendsOwnScript, writeOwnEval } from './own-eval.js';
 import {

@@ -239,3 +239,28 @@ export function isUsedByApplication(node: Node): boolean {
     .codeContaining(moduleNameOf(path))
     .some((other) => !isTestCode(project, other) && project.importsOf(other).includes(path));
 }
+
+/** Returns a test for whether a test file imports one of the targets, directly or not. */
+export function mayImport(project: Sources, targets: readonly string[]): (entry: string) => boolean {
+  const related = new Set(targets);
+  const followed = new Set<string>();
+  const importers = new Map<string, string[]>();
+  return (entry) => {
+    if (importsUnknownFile(project, entry) && targets.some((path) => mayNameFile(project, entry, path)))
+      return true;
+    const starts = [entry, ...listLoadedByCall(project, entry)];
+    const added = followImports(project, starts, (path) => !followed.has(path));
+    const found = new Set<string>();
+    for (const path of added) {
+      followed.add(path);
+      for (const imported of project.importsOf(path))
+        if (related.has(imported)) found.add(path);
+        else addTo(importers, imported, path);
+    }
+    for (const path of found) {
+      related.add(path);
+      for (const importer of importers.get(path) ?? []) found.add(importer);
+    }
+    return starts.some((path) => related.has(path));
+  };
+}

@@ -30,23 +30,10 @@ import { readsOfName } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
-import {
-  AUTOMOCKS,
-  callsIn,
-  CLIENT_WORD,
-  moduleNamedBy,
-  type ModuleMock,
-} from '../../../project/description/tests/frameworks.js';
-import { isUse, sharedFactoryOf } from '../../../project/description/tests/shared-factories.js';
-import {
-  listSpies,
-  membersNamed,
-  nodesNamed,
-  siblingOf,
-  siblingsOf,
-  type Member,
-} from '../../../project/description/tests/stubs.js';
-import type { Suite } from '../../../project/description/tests/suite.js';
+import { AUTOMOCKS, callsIn, CLIENT_WORD, moduleNamedBy, type ModuleMock } from './frameworks.js';
+import { isUse, sharedFactoryOf } from './shared-factories.js';
+import { listSpies, membersNamed, nodesNamed, siblingOf, siblingsOf, type Member } from './stubs.js';
+import type { Suite } from './suite.js';
 import {
   followImports,
   isEntry,
@@ -54,7 +41,7 @@ import {
   listManualMocks,
   moduleMockedBy,
   packageFolderOf,
-} from '../../../project/description/tests/test-files.js';
+} from './test-files.js';
 
 /** Packages that imitate a client and run no Lua. */
 const FAKES_WITHOUT_LUA = ['fakeredis', 'redis-js', 'redis-mock'];
