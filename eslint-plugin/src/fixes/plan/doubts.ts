@@ -2,6 +2,10 @@
 import type { Texts } from '../../support/text.js';
 
 export const PREMISE_DOUBTS = {
+  catchesWork: {
+    en: 'This `catch` now gets the errors of the work, which went to the caller',
+    zh: '工作中的错误原本会传给调用方，现在会被这个 `catch` 捕获',
+  },
   declaredElsewhere: {
     en: '`{{name}}` is also declared by a `.d.ts`, a type or an overload, which needs the new function too',
     zh: '`{{name}}` 另有 `.d.ts`、类型或重载声明，那里也需要加上新函数',

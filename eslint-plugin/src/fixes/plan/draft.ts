@@ -31,10 +31,11 @@ interface Subjects {
     readonly isBypassed: boolean;
     /** The functions of the project that are called in the place of a new copy. */
     readonly reused: readonly Node[];
-    /** The classes, literals and interfaces that get a copy. */
+    /** The classes, literals, interfaces and modules that get a copy. */
     readonly gaining: readonly Node[];
   };
   stepDown: { readonly flag: Node; readonly all: readonly Site[] };
+  waitForWork: { readonly work: Node };
   flagForCheck: { readonly at: Node };
   newThrow: { readonly at: Node };
   resetState: { readonly at: Node };
@@ -51,7 +52,6 @@ type PlainKind =
   | 'recordLoss'
   | 'respell'
   | 'support'
-  | 'waitForWork'
   | 'widenTry';
 
 /** A row of `EDIT_KINDS`, with its subject. */

@@ -10,8 +10,9 @@ import {
 } from '../../project/description/premises/dispatch.js';
 import { listDuties } from '../../project/description/premises/handlers.js';
 import type { Objection } from '../../project/description/premises/objection.js';
-import { listUsesOfLikeKeys } from '../../project/description/premises/other-keys.js';
+import { listOpenListings, listUsesOfLikeKeys } from '../../project/description/premises/other-keys.js';
 import {
+  listBypassedHandlers,
   listDoubtfulTtls,
   listKeepingExits,
   listOtherWriters,
@@ -124,6 +125,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
         doubt('likeKey', ({ acquires }, { lock }) =>
           acquires.flatMap((site) => (lock ? listUsesOfLikeKeys(site, lock, true) : [])),
         ),
+        doubt('likeKey', ({ acquires }) => acquires.slice(0, 1).flatMap(listOpenListings)),
       ],
     },
   },
@@ -258,7 +260,12 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
   },
   waitForWork: {
     edit: 'Await the work that a `try` returns',
-    premises: { 'The function waits for that work already.': [noted('holdsLonger')] },
+    premises: {
+      'The function waits for that work already.': [noted('holdsLonger')],
+      'No `catch` gets its error for the first time.': [
+        doubt('catchesWork', ({ work }) => listBypassedHandlers(work)),
+      ],
+    },
   },
   widenTry: {
     edit: 'Move work into a `try`',

@@ -7,8 +7,9 @@ import {
   propertyName,
   rejectionHandlerOf,
 } from 'lockproof-engine/syntax';
-import { findErrorTest, findNameOfClientError, onlyLogs } from './premises/handlers.js';
+import { findErrorTest, findNameOfClientError, findOpenErrorTest, onlyLogs } from './premises/handlers.js';
 import { calleeName, functionOf, isCallOf, parentOf, wrapped } from '../../semantic/syntax/ast.js';
+import { isDropped } from '../../semantic/flow/reply-uses.js';
 import { targetOf, valuesOf } from '../../semantic/resolution/definitions.js';
 import {
   activationOf,
@@ -23,9 +24,9 @@ import { readsOfName } from '../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../support/types.js';
 import { installedMajor } from '../../workspace/packages.js';
 
-/** A handler that sees an error, or the place where its promise is dropped. */
+/** A handler that sees an error, the `allSettled` that makes it a result, or the place where its promise is dropped. */
 export interface ErrorStop {
-  readonly kind: 'handler' | 'unhandled';
+  readonly kind: 'handler' | 'settled' | 'unhandled';
   readonly node: Node;
 }
 
@@ -37,15 +38,25 @@ export const mayThrowUnhandled = (place: Node): boolean => hasUnhandled(followTh
 
 /**
  * The place at which code may depend on which error a call has. The runtime has errors of its own. An error that leaves its function may
- * pass through a framework, so any code that names an error of a client may get it.
+ * pass through a framework, so a handler that no call leads to may get it.
  */
 export function findTestOfError(call: Node): Node | undefined {
+  const test = findTestOnWay(call);
+  return test === 'logged' ? undefined : (test ?? findNameOfClientError(call) ?? findOpenErrorTest(call));
+}
+
+/** True if a handler that the error of a call is known to reach tells it from other errors. */
+export const isErrorTested = (call: Node): boolean => typeof findTestOnWay(call) === 'object';
+
+const isRead = (results: Node): boolean => results.type === 'CallExpression' && !isDropped(results);
+
+function findTestOnWay(call: Node): Node | 'logged' | undefined {
   for (const { kind, node } of followRejection(call)) {
-    const test = kind === 'handler' && findErrorTest(node);
+    const test = kind === 'handler' ? findErrorTest(node) : kind === 'settled' && isRead(node) && node;
     if (test) return test;
-    if (kind === 'handler' && functionOf(node) === functionOf(call) && onlyLogs(node)) return undefined;
+    if (kind === 'handler' && functionOf(node) === functionOf(call) && onlyLogs(node)) return 'logged';
   }
-  return findNameOfClientError(call);
+  return undefined;
 }
 
 function hasUnhandled(stops: Iterable<ErrorStop>): boolean {
@@ -70,7 +81,10 @@ export function* followThrow(place: Node, seen = new Set<object>()): Generator<E
   const fn = functionOf(place);
   if (!fn) return;
   for (const node of ancestorsOf(place).filter((one) => contains(fn, one))) {
-    if (isCallOf(node, ['allSettled'])) return;
+    if (isCallOf(node, ['allSettled'])) {
+      yield { kind: 'settled', node };
+      return;
+    }
     if (node.type !== 'TryStatement' || !node.handler || !contains(node.block, place)) continue;
     yield { kind: 'handler', node: node.handler };
     if (!hasNodeOfType(node.handler, 'ThrowStatement')) return;

@@ -69,7 +69,7 @@ export function awaitAcquire({ call }: LockCall): Draft | null {
 
 export const awaitWork = (work: Node): Draft => ({
   title: 'awaitWork',
-  edits: tag('waitForWork', [prepend(work, 'await ')]),
+  edits: tag({ kind: 'waitForWork', work }, [prepend(work, 'await ')]),
   caveats: [{ change: 'holdsLonger' }],
 });
 

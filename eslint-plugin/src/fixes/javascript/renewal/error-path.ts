@@ -133,7 +133,8 @@ export class ErrorPath {
     return catchObstacle(() => {
       for (const { kind, node } of follow()) {
         if (kind === 'unhandled') return new Obstacle('lossUnhandled', spanOf(node));
-        if (this.listWrites(bodyOf(node)).length > 0) return new Obstacle('lossCaught', spanOf(node));
+        if (kind === 'handler' && this.listWrites(bodyOf(node)).length > 0)
+          return new Obstacle('lossCaught', spanOf(node));
       }
       return null;
     });

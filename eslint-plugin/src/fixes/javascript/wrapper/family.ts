@@ -63,7 +63,7 @@ export interface WrapperFamily {
   readonly relatives: readonly Relative[];
   /** The functions that have the name of a copy already. */
   readonly reused: readonly Node[];
-  /** The classes, literals and interfaces that get a member. */
+  /** The classes, literals, interfaces and modules that get a member. */
   readonly gaining: readonly Node[];
   readonly keyArguments: ReadonlyMap<CallExpression, KeyArgument>;
   /** The copies that must lose their `override`, because no base class gets one. */
@@ -176,7 +176,7 @@ export function matchWrapperFamily(
 }
 
 const findType = ({ parent }: Node): Node | null | undefined =>
-  parent?.type === 'ClassBody' ? parent.parent : parent?.type === 'Program' ? null : parent;
+  parent?.type === 'ClassBody' ? parent.parent : parent;
 
 /** All functions and signatures of a call have to take the token in one place. A stand-in ignores it, so it follows the others. */
 function matchPositions({ implementations, signatures }: Members): Map<CallExpression, number> {

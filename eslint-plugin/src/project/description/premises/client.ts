@@ -1,8 +1,17 @@
 /** Whether two evaluations of one expression yield the same client. */
-import { propertyName } from 'lockproof-engine/syntax';
-import { nodesByName, searchPrograms, trySearch } from '../../../semantic/sources.js';
-import { functionOf, isWriteTarget, unwrap } from '../../../semantic/syntax/ast.js';
-import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
+import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { referencesTo } from '../../../semantic/resolution/references.js';
+import { nodesByName, nodesOfType, searchPrograms, trySearch } from '../../../semantic/sources.js';
+import {
+  functionOf,
+  isCallOf,
+  isClass,
+  isWriteTarget,
+  unwrap,
+  wrapped,
+} from '../../../semantic/syntax/ast.js';
+import { bindingOf, isReassigned, readsOfName } from '../../../semantic/syntax/variables.js';
 import { escapeRegExp } from '../../../support/regexp.js';
 import type { Node } from '../../../support/types.js';
 import { matching } from '../../../workspace/text-facts.js';
@@ -12,12 +21,41 @@ export function mayBeReplaced(client: Node): boolean {
   const node = unwrap(client);
   if (node.type === 'ThisExpression') return false;
   if (node.type === 'MemberExpression')
-    return node.computed || mayBeReplaced(node.object) || isSetAnew(node, propertyName(node));
+    return (
+      node.computed ||
+      mayBeReplaced(node.object) ||
+      isSetAnew(node, propertyName(node)) ||
+      mayBeRefilled(unwrap(node.object))
+    );
   if (node.type !== 'Identifier') return true;
   const variable = bindingOf(node);
   const binder = variable?.identifiers[0]?.parent;
   if (binder?.type === 'ImportSpecifier') return isSetAnew(node, propertyName(binder.imported));
   return variable?.identifiers[0] ? isReassigned(variable) : isSetAnew(node, node.name);
+}
+
+/** False only if each use of an object in sight names a member. Code that gets the whole object may write any, as `Object.assign` does. */
+function mayBeRefilled(object: Node): boolean {
+  const namesMember = (use: Node): boolean => {
+    const { parent } = wrapped(use);
+    if (parent?.type === 'MemberExpression') return !(parent.computed && isWriteTarget(parent));
+    return parent?.type === 'VariableDeclarator'
+      ? parent.id.type === 'ObjectPattern'
+      : isCallOf(parent, ['bind']);
+  };
+  return !trySearch(() => listUses(object))?.every((use) => namesMember(use) || isInConstructor(use));
+}
+
+function listUses(object: Node): readonly Node[] {
+  const owner = object.type === 'ThisExpression' && ancestorsOf(object).find(isClass);
+  if (owner) return nodesOfType(owner, 'ThisExpression');
+  const literals = valuesOf(object).flatMap(({ node }) => (node?.type === 'ObjectExpression' ? node : []));
+  return literals.length > 0 ? literals.flatMap((one) => referencesTo(one)) : readsOfName(object);
+}
+
+function isInConstructor(node: Node): boolean {
+  const owner = functionOf(node)?.parent;
+  return owner?.type === 'MethodDefinition' && owner.kind === 'constructor';
 }
 
 /** True if anything of this name is a getter, or is assigned in a function that is no constructor. */
@@ -27,8 +65,7 @@ function isSetAnew(from: Node, name: string | null): boolean {
   const filter = matching(new RegExp(`${word}\\s*[?|&]*=(?![=>])|\\bget #?${word}\\(`));
   const setsAnew = (node: Node): boolean => {
     if ('kind' in node && node.kind === 'get') return true;
-    const owner = isWriteTarget(node) ? functionOf(node)?.parent : null;
-    return !!owner && !(owner.type === 'MethodDefinition' && owner.kind === 'constructor');
+    return isWriteTarget(node) && !!functionOf(node) && !isInConstructor(node);
   };
   const programs = trySearch(() => searchPrograms(from, name, filter));
   return programs?.some((program) => nodesByName(program).get(name)?.some(setsAnew)) ?? true;

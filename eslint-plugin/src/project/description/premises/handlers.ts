@@ -3,12 +3,12 @@ import { CLIENT_ERRORS } from 'lockproof-engine/clients';
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { listEffects } from '../../../semantic/effects/index.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
-import { isCondition, isPresenceAt, outcomeAt } from '../../../semantic/flow/reply-uses.js';
+import { isCondition, isEquality, isPresenceAt, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
 import { defineSearch } from '../../../semantic/searches.js';
 import { hasNodeOfType, nodesOfType, openProgram, projectOf, textOf } from '../../../semantic/sources.js';
-import { functionOf, isCallOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { parametersOf } from '../../../semantic/syntax/functions.js';
+import { functionOf, isCallOf, stringValue, wrapped } from '../../../semantic/syntax/ast.js';
+import { asParameter, parametersOf, patternOf } from '../../../semantic/syntax/functions.js';
 import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.js';
 import { closureOf } from '../../../support/groups.js';
 import type { Node } from '../../../support/types.js';
@@ -94,6 +94,10 @@ const NAMES_CLIENT_ERROR = new RegExp(`\\b(?:${CLIENT_ERRORS.join('|')})\\b`);
 /** The client calls these with the errors of its connection, and not with those of a command's promise. */
 const CLIENT_CALLBACK = /^(?:reconnectOnError|reconnectStrategy|retry_?strategy)$/i;
 
+const isOfConnection = (node: Node): boolean =>
+  isCallOf(node, ['on', 'once']) ||
+  (node.type === 'Property' && CLIENT_CALLBACK.test(propertyName(node) ?? ''));
+
 const listFilesNamingError = defineSearch('names an error of a client', (project) => [
   ...new Set(
     CLIENT_ERRORS.flatMap((name) => project.codeContaining(name, matching(NAMES_CLIENT_ERROR))).filter(
@@ -104,9 +108,6 @@ const listFilesNamingError = defineSearch('names an error of a client', (project
 
 /** The first place in the application that names a class, a code or a message of a client's errors. */
 export function findNameOfClientError(from: Node): Node | undefined {
-  const isOfConnection = (node: Node): boolean =>
-    isCallOf(node, ['on', 'once']) ||
-    (node.type === 'Property' && CLIENT_CALLBACK.test(propertyName(node) ?? ''));
   for (const path of listFilesNamingError(projectOf(from))) {
     const program = openProgram(from, path);
     const name = (program ? nodesOfType(program, 'Identifier', 'Literal') : []).find(
@@ -115,6 +116,76 @@ export function findNameOfClientError(from: Node): Node | undefined {
     if (name) return name;
   }
   return undefined;
+}
+
+/** Fields in which the errors of a client and of the runtime are alike: their text, and those of HTTP and validation, which both lack. */
+const COMMON_FIELDS =
+  'message|stack|toString|status|statusCode|getStatus|getResponse|response|headers|expose|isBoom|isOperational|details|errors|issues';
+const COMMON_FIELD = new RegExp(`^(?:${COMMON_FIELDS})$`);
+const ERROR_WORDS = ['err', 'error', 'exception', 'reason'];
+const ERROR_NAME = `(?:e|${ERROR_WORDS.join('|')})`;
+
+/** Rules out a file that only reads common fields of its errors, or compares a name or a code. */
+const READS_OTHER_FIELD = new RegExp(
+  `\\b${ERROR_NAME}(?: as [^)]*\\))?[?!]?(?:\\[|\\.(?!(?:${COMMON_FIELDS})\\b|(?:code|name) [!=]=)\\w)|(?:\\} =| in) ${ERROR_NAME}\\b`,
+);
+const HAS_OPEN_HANDLER = new RegExp(
+  `(?<!catch )[(,]\\s*(?:${ERROR_WORDS.join('|')})(?::|(?:,[^()]*)?\\)\\s*(?:[:{]|=>))|\\bnext\\(|\\.reason\\b`,
+);
+
+const listFilesWithOpenHandler = defineSearch('reads a field of an error', (project) =>
+  [
+    ...new Set(
+      [...ERROR_WORDS, 'next'].flatMap((word) => project.codeContaining(word, matching(READS_OTHER_FIELD))),
+    ),
+  ].filter(
+    (path) => isScript(path) && !project.isTest(path) && project.passes(path, matching(HAS_OPEN_HANDLER)),
+  ),
+);
+
+/** The first place at which code that may get any error of the application reads a field that is not known to be common. */
+export function findOpenErrorTest(from: Node): Node | undefined {
+  for (const path of listFilesWithOpenHandler(projectOf(from))) {
+    const program = openProgram(from, path);
+    const test = program && listOpenErrors(program).find(readsOtherField);
+    if (test) return test;
+  }
+  return undefined;
+}
+
+/** The reads of an error that may come from anywhere: a parameter, the `reason` of a result, or what a middleware catches of `next()`. */
+function listOpenErrors(program: Node): Node[] {
+  const callsParameter = (block: Node): boolean =>
+    nodesOfType(block, 'CallExpression').some(({ callee }) => asParameter(callee));
+  const parameters = nodesOfType(
+    program,
+    'ArrowFunctionExpression',
+    'FunctionDeclaration',
+    'FunctionExpression',
+  )
+    .filter((fn) => !isCallOf(fn.parent, ['catch', 'then']) && ![fn, ...ancestorsOf(fn)].some(isOfConnection))
+    .flatMap((fn) => parametersOf(fn).map(patternOf))
+    .filter((name) => ERROR_WORDS.includes(propertyName(name) ?? ''));
+  const caught = nodesOfType(program, 'TryStatement').flatMap(({ block, handler }) =>
+    handler?.param && callsParameter(block) ? handler.param : [],
+  );
+  return [
+    ...[...parameters, ...caught].flatMap(listReadsOf),
+    ...nodesOfType(program, 'MemberExpression').filter((member) => propertyName(member) === 'reason'),
+  ];
+}
+
+/** A name or a code that is only compared matters if it is a client's, which `findNameOfClientError` finds. */
+function readsOtherField(error: Node): boolean {
+  const { parent } = wrapped(error);
+  const isOther = (field: Node): boolean => !COMMON_FIELD.test(propertyName(field) ?? '');
+  if (listAround(error).some(isLogCall)) return false;
+  if (parent?.type === 'BinaryExpression')
+    return parent.operator === 'in' && !COMMON_FIELD.test(stringValue(parent.left) ?? '');
+  if (parent?.type === 'VariableDeclarator')
+    return parent.id.type === 'ObjectPattern' && parent.id.properties.some(isOther);
+  if (parent?.type !== 'MemberExpression' || !isOther(parent)) return false;
+  return !(/^(?:code|name)$/.test(propertyName(parent) ?? '') && isEquality(wrapped(parent).parent));
 }
 
 /**

@@ -4,12 +4,15 @@
  */
 import type { FileLock } from '../../../locks/index.js';
 import { compareKeys } from 'lockproof-engine';
+import { propertyName } from 'lockproof-engine/syntax';
 import { isDistinctive } from 'lockproof-engine/key-patterns';
 import { isConcatenation, traceValue, type Flow } from '../../../semantic/flow/trace.js';
+import { PROJECT } from '../../../semantic/reach.js';
+import { libraryOf } from '../../../semantic/redis/clients.js';
 import { nodesOfType, searchPrograms } from '../../../semantic/sources.js';
-import { stringValue } from '../../../semantic/syntax/ast.js';
+import { calledOn, calleeName, stringValue } from '../../../semantic/syntax/ast.js';
 import { escapeRegExp } from '../../../support/regexp.js';
-import type { Node } from '../../../support/types.js';
+import type { CallExpression, Node } from '../../../support/types.js';
 import { matching } from '../../../workspace/text-facts.js';
 import { traceWiderKeys } from '../../key-search/flow.js';
 import { listPatterns } from '../../key-search/spellings.js';
@@ -18,7 +21,7 @@ import { wholeKeyOf } from '../uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../uses/index.js';
 import { describeReader } from '../uses/readers.js';
 import { refineRole } from '../uses/roles.js';
-import { readSink } from '../uses/sinks.js';
+import { describeListing, LISTS_KEYS, readSink } from '../uses/sinks.js';
 import type { Objection } from './objection.js';
 
 /** The search lets one hole have up to this many further segments. */
@@ -62,6 +65,37 @@ export function listUsesOfLikeKeys(acquire: Site, lock: FileLock, changesValue: 
         refineRole(use, []).role === 'readValue' &&
         describeReader(use.command, use.wrappers) === 'readValue';
   return found.flatMap((one) => ('role' in one ? (matters(one) ? { at: one.call } : []) : one));
+}
+
+const LISTS_AND_READS = /^(?=[^]*\.m?[gG]et\()[^]*(?:(?<!Object)\.keys\([^)]|\.scan\w*\()/;
+
+/** The listings of keys whose values are parsed or compared, and whose pattern has no literal text that could rule a lock out. */
+export const listOpenListings = ({ call: from }: Site): Objection[] =>
+  [
+    ...new Set(
+      ['keys', 'scan', 'scanStream', 'scanIterator'].flatMap((name) =>
+        searchPrograms(from, name, matching(LISTS_AND_READS)),
+      ),
+    ),
+  ]
+    .flatMap((program) => nodesOfType(program, 'CallExpression'))
+    .filter((call) => {
+      const client = LISTS_KEYS.test(calleeName(call) ?? '') && calledOn(call);
+      if (!client || libraryOf(client, PROJECT) === null) return false;
+      const glob = findGlob(call);
+      const isOpen = !glob || listPatterns(glob).some((pattern) => !/\p{L}/u.test(pattern));
+      return isOpen && describeListing(call, []) === 'readValue';
+    })
+    .map((at) => ({ at }));
+
+/** The operand of KEYS, or that of a scan's MATCH. */
+function findGlob(listing: CallExpression): Node | undefined {
+  if (calleeName(listing) === 'keys') return listing.arguments[0];
+  const isMatch = (word: string | null | undefined): boolean => word?.toUpperCase() === 'MATCH';
+  const index = listing.arguments.findIndex((one) => isMatch(stringValue(one)));
+  return index < 0
+    ? nodesOfType(listing, 'Property').find((one) => isMatch(propertyName(one)))?.value
+    : listing.arguments[index + 1];
 }
 
 /** Where the start of a key goes from a list, as in `['job:lock', kind, id].join(':')` or a list of prefixes. */

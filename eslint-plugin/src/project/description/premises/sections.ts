@@ -10,6 +10,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.j
 import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
 import type { Node, Span } from '../../../support/types.js';
 import type { OpenFile } from '../../interfaces.js';
+import { listTriesAround } from '../errors.js';
 import { descriptionOf } from '../lock.js';
 import { isAcquire } from '../sites/index.js';
 import type { Objection } from './objection.js';
@@ -68,6 +69,12 @@ export function listOtherWriters(file: OpenFile, lock: FileLock, edits: readonly
     ...alike.map(({ at }) => spanOf(at)),
   ];
 }
+
+/** The `catch` clauses that a returned promise passes by, and that get its rejection once it is awaited. */
+export const listBypassedHandlers = (work: Node): Objection[] =>
+  listTriesAround(work).flatMap(({ handler }) =>
+    handler && functionOf(handler) === functionOf(work) ? { at: handler } : [],
+  );
 
 /** The statements among the edited ones that leave with the lock held. Their author may want it to expire, as a back-off does. */
 export function listKeepingExits(program: Node, edits: readonly Span[]): Objection[] {

@@ -2,11 +2,13 @@
 import { compareKeys } from 'lockproof-engine';
 import { isClientPackage } from 'lockproof-engine/clients';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { IMPORTS } from '../../../semantic/reach.js';
+import { libraryOf } from '../../../semantic/redis/clients.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { defineSearch } from '../../../semantic/searches.js';
 import { fileOf, limitSearch, projectOf, textOf, type SourceFile } from '../../../semantic/sources.js';
 import { evaluateKey, keyPatternOf } from '../../../semantic/strings/evaluate.js';
-import { calledOn, calleeName, isCallOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { calledOn, calleeName, isCallOf, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
 import { parametersOf } from '../../../semantic/syntax/functions.js';
 import { addTo, closureOf } from '../../../support/groups.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
@@ -46,9 +48,18 @@ export function listAliasesOfClient({ path, project }: SourceFile): Span[] {
   });
 }
 
+/** The methods of a client that are known to show no string's value. */
+const SHOWS_NO_VALUE =
+  '(?:p?set(?:ex|nx)?|mset|del|unlink|exists|p?ttl|p?expire(?:at)?|persist|type|keys|scan\\w*|flush\\w+|select|ping|connect|disconnect|quit|close|destroy|duplicate|on|once|off|publish|(?:un)?subscribe|(?:incr|decr)\\w*|[hlxz]\\w+|[rs](?:push|pop|add|rem|card|members|ismember))';
+const IS_BLIND = new RegExp(`^${SHOWS_NO_VALUE}$`, 'i');
+const MAY_READ = new RegExp(
+  `\\.(?:m?get|getBuffer)\\(|(?:redis|valkey|kv|client)\\w*\\.(?!${SHOWS_NO_VALUE}\\()\\w+\\(`,
+  'i',
+);
+
 const READS_STORE = defineFact(
   'reads a store',
-  (text: string) => CLIENT_WORD.test(text) && /\.(?:m?[gG]et|getBuffer)\(/.test(text),
+  (text: string) => CLIENT_WORD.test(text) && MAY_READ.test(text),
 );
 
 /** The tests that import a file, directly or not, and have a word in their own code or in a helper. */
@@ -71,7 +82,7 @@ const listEntries = defineSearch('entries with word', (project, target: string, 
 const openSuites = (call: Node, word: string): Suite[] =>
   limitSearch(listEntries(projectOf(call), fileOf(call).path, word)).map((entry) => openSuite(call, entry));
 
-/** The GETs by which a test that may run an acquire may see its value, and not only whether there is one. */
+/** The commands by which a test that may run an acquire may see its value, and not only whether there is one. */
 export const listReadsByTests = (acquire: Site): Objection[] =>
   openSuites(acquire.call, '').flatMap((suite) => {
     const own = { pattern: keyPatternOf(keyAt(acquire)) };
@@ -83,10 +94,17 @@ export const listReadsByTests = (acquire: Site): Objection[] =>
       .map((at) => ({ at }));
   });
 
+/** Any command of an identified client may show a value, unless it is known not to. Of a client by its name alone, only a GET counts. */
 function isReadOfClient(call: CallExpression): boolean {
-  const receiver = isCallOf(call, ['get', 'getBuffer', 'mget', 'mGet']) && calledOn(call);
+  const receiver = calledOn(call);
+  if (!receiver) return false;
+  if (!isCallOf(call, ['get', 'getBuffer', 'mget', 'mGet'])) {
+    // A raw command has its name in front, as in `call('DEL', key)`.
+    const [first] = call.arguments.flatMap((one) => (one.type === 'ArrayExpression' ? one.elements : one));
+    const names = [calleeName(call), first && stringValue(first)];
+    return !names.some((name) => IS_BLIND.test(name ?? '')) && libraryOf(receiver, IMPORTS) !== null;
+  }
   return (
-    !!receiver &&
     [receiver, resolve(receiver)].some(
       (one) => !isFunction(one) && /redis|valkey|kv|client/i.test(textOf(one).slice(0, 60)),
     ) &&

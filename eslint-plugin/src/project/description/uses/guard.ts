@@ -14,6 +14,8 @@ import {
   withEmptyFallback,
   type Test,
 } from '../../../semantic/flow/reply-uses.js';
+import { callersOf } from '../../../semantic/resolution/references.js';
+import { asParameter } from '../../../semantic/syntax/functions.js';
 import { asConstant, readsOf } from '../../../semantic/syntax/variables.js';
 import { contains } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../../../semantic/syntax/statements.js';
@@ -70,6 +72,31 @@ export function findComparison(read: JavaScriptUse): Comparison | null {
     isLenient: direct !== strict,
     swallowsErrors: get !== read.call,
   };
+}
+
+/**
+ * True for a check with an answer of its own for another owner, where callers out of sight give both the acquire and the check their id.
+ * Nothing shows that such a caller has ever held the lock.
+ */
+export function answersStrangers(
+  read: JavaScriptUse,
+  command: CallExpression,
+  uses: readonly JavaScriptUse[],
+): boolean {
+  const isGivenUnseen = (id: Node | null): boolean => {
+    const fn = id && asParameter(id)?.fn;
+    return !!fn && callersOf(fn).calls.length === 0;
+  };
+  const guard = findGuard(read, command, false);
+  return (
+    !!guard &&
+    !findPlainCheck(guard.branch, replyNode(command)) &&
+    uses.some(
+      ({ role, call, value }) =>
+        role === 'acquire' && functionOf(call) !== functionOf(command) && isGivenUnseen(value),
+    ) &&
+    isGivenUnseen(guard.owner)
+  );
 }
 
 export function findGuard(

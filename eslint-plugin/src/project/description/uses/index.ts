@@ -19,7 +19,7 @@ import type { OpenFile } from '../../interfaces.js';
 import type { LockUse, Use, UseFact } from '../../records/index.js';
 import { lifetimeOf } from '../../helpers/token-callers.js';
 import { haveOneKeyValue, wholeKeyOf } from './generic-wrappers.js';
-import { findGuard, type Guard } from './guard.js';
+import { answersStrangers, findGuard, type Guard } from './guard.js';
 import { attachOptionalCheck } from './optional-check.js';
 import { describeReader } from './readers.js';
 import { refineRole } from './roles.js';
@@ -272,7 +272,11 @@ function attachGuards(uses: readonly JavaScriptUse[], { lifetime }: FileLock): J
     if (use.isAtomic) return use;
     const sameKey = reads.filter((read) => haveOneKeyValue(read, use));
     const guard =
-      sameKey.map((read) => findGuard(read, use.call, lifetime !== 'section')).findLast(Boolean) ?? null;
+      sameKey
+        .map((read) =>
+          findGuard(read, use.call, lifetime !== 'section' || answersStrangers(read, use.call, uses)),
+        )
+        .findLast(Boolean) ?? null;
     return guard
       ? { ...use, guard, value: guard.owner ?? use.value }
       : attachOptionalCheck({ ...use, guard }, sameKey);

@@ -76,7 +76,7 @@ function reachesOtherStore(key: Node, call: CallExpression, { commands }: FileLo
   );
 }
 
-const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
+export const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
 /** @param sent what a run saw the command do. A wrapper may build its options, so that only a run shows an acquire. */
 export function readSink(
@@ -176,7 +176,7 @@ export function readSinkInProject(
 }
 
 /** What a function that lists keys, or one that it hands them to, does with their values. Null if it reads none. */
-function describeListing(listing: CallExpression, stack: CallStack): Unexplained | null {
+export function describeListing(listing: CallExpression, stack: CallStack): Unexplained | null {
   if (traceValue([listing], () => true).every(ignoresValue)) return null;
   const fn = activationOf(listing);
   const callers =

@@ -1,5 +1,6 @@
 /** Matches a release or renewal of one key that returns a promise: who sends it, where it goes, and what a lost lease does. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { isErrorTested } from '../../../../project/description/errors.js';
 import { isPaired, type Site } from '../../../../project/description/sites/index.js';
 import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
 import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
@@ -98,7 +99,8 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const throws =
     dependsOnError(context, site) ||
     !onlyGuardsCommand(use) ||
-    !(isDropped(call) || (isOnRoute(context, call) && isUnread));
+    !(isDropped(call) || (isOnRoute(context, call) && isUnread)) ||
+    isErrorTested(call);
   // Elsewhere, a release can leave a lost lease to the copy of a wrapper, which logs it.
   const needsOutcome = role === 'renew' || (!guard && !!context.read);
   const leader = use.isOfLeader && !guard ? site : undefined;
