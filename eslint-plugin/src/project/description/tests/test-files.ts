@@ -224,7 +224,7 @@ export function importsUnknownFile(project: Sources, path: string): boolean {
 }
 
 /** An import that cannot be resolved leads into another package only if the test names that package's folder or the file. */
-export function mayNameFile(project: Sources, test: string, path: string): boolean {
+function mayNameFile(project: Sources, test: string, path: string): boolean {
   const folder = packageFolderOf(project, path);
   const text = project.textOf(test) ?? '';
   return (
