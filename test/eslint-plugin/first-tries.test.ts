@@ -29,6 +29,12 @@ test.each(SNIPPETS.filter(({ rule }) => rule !== 'none'))('$rule reports $title'
   expect(hasEdit).toBe(!REPAIRED_BY_HAND.includes(snippet.title));
 });
 
+test('a line that awaits at the top level gets its import without a package', () => {
+  const code = "await redis.set('order:lock:10086', 'lock-owner', 'PX', 8000, 'NX');\n";
+  const [report] = lint({ code, extension: 'js', rule: 'require-unique-token', title: '' });
+  expect(report?.suggestions?.[0]?.fix.text).toContain("import { tryAcquireLease } from 'lockproof';");
+});
+
 test.each(SNIPPETS.filter(({ rule }) => rule === 'none'))('no rule reports $title', (snippet) => {
   expect(lint(snippet)).toEqual([]);
   // Every text has the name '', so the prefilter selects the file.

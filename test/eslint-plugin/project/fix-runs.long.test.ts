@@ -44,11 +44,11 @@ test.each([
   'checks/check-that-cannot-be-merged-logs-the-loss',
   'moves/json-token-is-not-passed-twice',
 ])('%s needs a step in a file without a finding, so its message names the command', (name) => {
-  const { files } = readCase(
+  const { files, options } = readCase(
     readFileSync(join(import.meta.dirname, `../fixtures/fixes/${name}.txtar`), 'utf8'),
   );
   const cwd = project(LINTER, { 'package.json': manifest(true), ...files, 'eslint.config.mjs': CONFIG });
   const { stdout } = spawnSync(process.execPath, [...ESLINT, '--fix', '.'], { cwd, encoding: 'utf8' });
-  expect(stdout).toContain('lockproof check --fix`');
+  expect(stdout).toContain(`lockproof check --fix${options.apply === 'unsafe' ? ' --unsafe-fixes' : ''}\``);
   for (const [file, text] of Object.entries(files)) expect(readFileSync(join(cwd, file), 'utf8')).toBe(text);
 });

@@ -29,6 +29,7 @@ export function ensureImport(sourceCode: SourceCode, request: ImportRequest): Im
   const { source, names, types, filename } = request;
   const places = [request.at].flat() as readonly Node[];
   const syntax = syntaxOf(sourceCode, filename);
+  if (!syntax) return null;
   const bindings = listBindings(sourceCode, source, places);
   const list = bindings.find((one) => one.list)?.list;
 

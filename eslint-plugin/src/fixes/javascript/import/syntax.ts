@@ -1,5 +1,5 @@
 /** Detects a file's module syntax. */
-import { propertyName } from 'lockproof-engine/syntax';
+import { functionAround, nodesOfType, propertyName } from 'lockproof-engine/syntax';
 import { once } from '../../../support/once.js';
 import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
 import { moduleTypeOf } from '../../../workspace/packages.js';
@@ -8,14 +8,17 @@ import { moduleTypeOf } from '../../../workspace/packages.js';
 export type Syntax = 'import' | 'require' | 'import =';
 
 /** Decides by the file's own syntax, then its extension, then its package, because a linter's `sourceType` is often wrong. */
-export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax {
+export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax | null {
   const written = writtenSyntax(sourceCode);
   if (written) return written;
   if (filename.endsWith('.cts')) return 'import =';
   if (/\.(?:tsx?|vue|svelte|astro)$/.test(filename)) return 'import';
-  // Outside a package, Node.js takes a file with an import for a module.
-  return moduleTypeOf(filename) === 'commonjs' ? 'require' : 'import';
+  const type = moduleTypeOf(filename) ?? (awaitsAtTopLevel(sourceCode) ? 'module' : null);
+  return type && (type === 'module' ? 'import' : 'require');
 }
+
+const awaitsAtTopLevel = ({ ast }: SourceCode): boolean =>
+  nodesOfType(ast, 'AwaitExpression').some((node) => !functionAround(node));
 
 const writtenSyntax = once((sourceCode: SourceCode): Syntax | null => {
   const { body } = sourceCode.ast;
