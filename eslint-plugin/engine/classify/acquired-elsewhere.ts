@@ -95,7 +95,7 @@ function replayToMutation(trace: Trace, access: Access): HeldKey | null {
 /** @param acquiresKey true if the file acquires a key. One from state, such as `this.lease.key`, may be that key. */
 function findLoneRelease(trace: Trace, accesses: readonly Access[], acquiresKey: boolean): HeldKey | null {
   const mayBeLone = ({ command, key }: Access): boolean =>
-    mayStartRelease(command, trace) && !(acquiresKey && isFromState(key));
+    mayStartRelease(command, key, trace) && !(acquiresKey && isFromState(key));
   for (const access of accesses.filter(mayBeLone)) {
     const held = replayToMutation(trace, access);
     if (held && isLoneRelease(held, acquiresKey)) return held;

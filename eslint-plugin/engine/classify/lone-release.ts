@@ -24,18 +24,34 @@ import {
 } from '../knowledge/vocabulary.js';
 import type { KeyOnPath } from '../lock/key-on-path.js';
 import { commandsWith, hasEffect, isCompareAndDelete, listUses } from '../lock/uses.js';
+import { analyzeScript } from '../lua/standalone/analyze.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains, functionName, isResultDiscarded, type FunctionNode } from '../syntax.js';
 import { findNamedFunction, hasLockPart, listNamesOf } from './names.js';
 
 type HeldKey = Pick<KeyOnPath, 'baselineTrace' | 'keyState' | 'uses'>;
 
-/** True if a command compares the value of its only key, so that a replay as its holder may show a release. */
-export const mayStartRelease = (command: Command, { context }: Trace): boolean =>
-  !context.hasThreads &&
-  new Set(command.effects.map(({ key }) => key.id)).size === 1 &&
-  (comparesToken(command) ||
-    (readsValue(command) && command.effects.some((effect) => roleOf(command, effect) === 'compareOwner')));
+/** True if a replay as the key's holder may show a release. Replays are costly, so this asks what the first run can already tell. */
+export function mayStartRelease(command: Command, key: Value, trace: Trace): boolean {
+  const { effects, script } = command;
+  if (trace.context.hasThreads || new Set(effects.map((effect) => effect.key.id)).size !== 1) return false;
+  if (comparesToken(command))
+    return (
+      script === undefined ||
+      analyzeScript(script).effects.some((effect) => /^(?:DEL|UNLINK)$/.test(effect.command))
+    );
+  if (!readsValue(command) || !effects.some((effect) => roleOf(command, effect) === 'compareOwner'))
+    return false;
+  const own = findNamedFunction(blameSite(command, key));
+  const compared = listCompared(command, trace);
+  const names = [...listNames(own, compared), ...(own ? identifiersIn(own) : [])];
+  return isNamedAsLock(command, key, names) || comparesOwner(compared, own, trace);
+}
+
+const listNames = (own: FunctionNode | undefined, compared: readonly Compared[]): string[] => [
+  ...(own ? [...listNamesOf(own), ...listParameterTypes(own)] : []),
+  ...compared.flatMap(({ names }) => names),
+];
 
 /** @param acquiresKey true if the file acquires a key. A script for another key may be its faulty release */
 export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, acquiresKey: boolean): boolean {
@@ -47,15 +63,12 @@ export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, acquir
     if (!hasEffect(use, 'delete') || (compared.length === 0 && !comparesToken(command))) return false;
     const site = blameSite(command, keyState.key);
     const own = findNamedFunction(site);
-    const names = [
-      ...(own ? [...listNamesOf(own), ...listParameterTypes(own)] : []),
-      ...compared.flatMap((one) => one.names),
-    ];
+    const names = listNames(own, compared);
     if ([...names, wordsOf({ key: keyState.key })].some(isMarkerWord)) return false;
     if (isCompareAndDelete(use) && onlyDeletes(command, keyState) && hasReply(command))
       return !acquiresKey || isResultDiscarded(site);
     return (
-      (isNamedAsLock(command, keyState, names) || comparesOwner(compared, own, baselineTrace)) &&
+      (isNamedAsLock(command, keyState.key, names) || comparesOwner(compared, own, baselineTrace)) &&
       !(own && contains(program, site) && usageOf?.(own).isRunElsewhere)
     );
   });
@@ -86,7 +99,7 @@ const listCompared = ({ reply, eventIndex }: Command, { run }: Trace): Compared[
 const listParameterTypes = ({ params }: FunctionNode): string[] =>
   params.flatMap((param) => ('typeAnnotation' in param ? typeNameIn(param.typeAnnotation) : null) ?? []);
 
-const isNamedAsLock = (command: Command, { key }: KeyState, names: readonly string[]): boolean =>
+const isNamedAsLock = (command: Command, key: Value, names: readonly string[]): boolean =>
   hasLockPart(key) ||
   isCalledLockKey(command) ||
   names.some((name) => hasLockWord(name) || isLockedState(name));
