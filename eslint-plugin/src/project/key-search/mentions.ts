@@ -213,6 +213,9 @@ const findForeignReaders = defineQuery(
 export const findKeyInData = (file: SourceFile, pattern: string): Span[] =>
   askKeyInData(modelOf(file), file.path, pattern);
 
+/** A baseline or a report of Lockproof quotes the keys of its findings, under any file name. */
+const OWN_REPORT = /"lockproof\/(?:no|require)-/;
+
 const askKeyInData = defineQuery('key in data', ({ workspace }, from: string, pattern: string): Span[] => {
   const parts = pattern.split('*').filter(isDistinctive);
   if (parts.length === 0) return [];
@@ -224,6 +227,7 @@ const askKeyInData = defineQuery('key in data', ({ workspace }, from: string, pa
   return workspace
     .listDataFiles(from)
     .filter((path) => !workspace.isTest(path) && workspace.index.passes(path, matching(spelling)))
+    .filter((path) => !workspace.index.passes(path, matching(OWN_REPORT)))
     .flatMap((path) => pointAt(path, workspace.store.readText(path)?.search(spelling) ?? -1));
 });
 

@@ -35,7 +35,7 @@ const ALIAS = /(?<![\w@/.-])\^?([\w@/.-]+?)\$?['"/]?\s*(?::|,\s*replacement:)(?=
 
 /** The aliases by which a test runner puts something in the place of a client's package. Only `ioredis-mock` is known to run Lua. */
 export function listAliasesOfClient({ path, project }: SourceFile): Span[] {
-  return (hasTests(project) ? listRunnerConfigs(project, path) : []).flatMap((config) => {
+  const aliases = listRunnerConfigs(project, path).flatMap((config) => {
     const text = project.files.readText(config) ?? '';
     const start = text.search(/\balias\b|moduleNameMapper/);
     // The dependencies of a manifest name the client too.
@@ -46,6 +46,8 @@ export function listAliasesOfClient({ path, project }: SourceFile): Span[] {
       )
       .flatMap(({ index }) => pointAt(config, start + index));
   });
+  // Asked last, or a project's first test would outdate every plan.
+  return aliases.length > 0 && hasTests(project) ? aliases : [];
 }
 
 /** The methods of a client that are known to show no string's value. */
