@@ -1,5 +1,5 @@
 /** Finds what the rest of the project does with the key of one request. The helper's other keys do not count. */
-import { areReadAlike, bearsOnFix } from 'lockproof-engine';
+import { areReadAlike, bearsOnFix, compareKeys, type KeyReading } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import { activationOf, asParameter, isInvocation } from '../../semantic/syntax/functions.js';
@@ -11,6 +11,7 @@ import { commandAt, fileOf, spanOf } from '../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf } from '../../semantic/strings/evaluate.js';
 import type { Flow } from '../../semantic/flow/trace.js';
 import { matchesGlob } from '../../support/regexp.js';
+import type { Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { isPublished } from '../../workspace/manifests.js';
 import { followKey } from '../key-search/flow.js';
@@ -79,10 +80,21 @@ export function listOtherUsesOfKey(
     ...listCallsNamingOwner([...own, ...others], mayBeKey)
       .filter((call) => !sites.some((site) => site.call === call))
       .map((call) => asUse('expectsOldValue', spanOf(call))),
+    ...listUnresolvedRequests(acquire, sighting.keyState).map((call) =>
+      asUse('unresolvedCall', spanOf(call)),
+    ),
     ...findReaders(),
     ...gaps,
   ];
 }
+
+/** The calls that may run a helper which spells this very key. Such a request would keep its old value, and its blind release. */
+const listUnresolvedRequests = (acquire: Site, key: KeyReading): Node[] =>
+  chainOf(acquire)
+    .slice(1)
+    .filter((site) => compareKeys({ pattern: keyPatternOf(keyAt(site)) }, key).value === 'same')
+    .flatMap(({ helper }) => (helper ? callersOf(helper.fn).possible : []))
+    .filter((node) => isInvocation(node) || (isInvocation(node.parent) && node.parent.callee === node));
 
 /** True if a key reaches a renewal only through calls that get the token. */
 const isMovedRenewal = ({ node, stack }: Flow, sites: readonly Site[]): boolean =>

@@ -175,7 +175,8 @@ export type Role =
   | 'unknown';
 
 /** What a use means for a fix: its role, or something more exact. */
-export type UseFact = Role | 'expectsOldValue' | 'handsValueOn' | 'logsValue' | 'notFollowed' | 'notSearched';
+export type UseFact =
+  Role | 'expectsOldValue' | 'handsValueOn' | 'logsValue' | 'notFollowed' | 'notSearched' | 'unresolvedCall';
 
 export interface LockUse extends Span {
   readonly role: Role;
