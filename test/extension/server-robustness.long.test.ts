@@ -304,10 +304,15 @@ it('uses the dependencies of each package in a monorepo', async () => {
   const server = await start();
   const fixOf = async (name: string) => {
     const document = await openLock(server, name);
-    return JSON.stringify((await document.codeActions(document.rangeOf('redis.del(key)')))[0]?.edit);
+    const [action] = await document.codeActions(document.rangeOf('redis.del(key)'));
+    // The fix also edits the other files that take this key.
+    const edits = action?.edit?.documentChanges?.map((change) => JSON.stringify(change));
+    return edits?.find((edit) => edit.includes(name));
   };
   expect(await fixOf('packages/shop/src/stock.ts')).toContain("from 'lockproof'");
-  expect(await fixOf('packages/web/src/stock.ts')).not.toContain("from 'lockproof'");
+  const withoutRuntime = await fixOf('packages/web/src/stock.ts');
+  expect(withoutRuntime).toContain('redis.eval(');
+  expect(withoutRuntime).not.toContain("from 'lockproof'");
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1215

@@ -1,7 +1,7 @@
 /** The diffs that pages show: hunks without line numbers, separated by `@@`. */
 
 /** Returns the code before and after one hunk. */
-export function sidesOf(hunk: string): [before: string, after: string] {
+function sidesOf(hunk: string): [before: string, after: string] {
   const without = (sign: string): string =>
     hunk
       .split('\n')

@@ -1,6 +1,6 @@
 /** Leaders, which take or renew their lock on each tick of a timer, and the state in which they remember it. */
 import type { Commands, Traits } from './applications.js';
-import type { Trap } from './traps.js';
+import type { Context, Trap } from './traps.js';
 
 /** In each text, `SELF.` goes before a field or a variable. */
 interface Leader {
@@ -21,7 +21,7 @@ export const LEADER_TRAPS = {
   'none, in a leader': { write: () => FLAG },
 
   "a leader's state is a connection": {
-    write: ({ dialect }) => ({
+    write: ({ dialect }: Context) => ({
       head: dialect.import,
       term: `term: ${dialect.type} | null = null`,
       begin: `SELF.term = ${dialect.connect};\n${dialect.open && `await SELF.term.${dialect.open}();`}`,
