@@ -65,7 +65,7 @@ describe('the sample', () => {
 
   it('shares no repository with a set, nor does one set with another', () => {
     const sets = Object.values(SETS).map((select) => select());
-    expect(sets.map(({ length }) => length)).toEqual([30, 64, 30, 30, 40]);
+    expect(sets.map(({ length }) => length)).toEqual([30, 64, 30, 30, 40, 36]);
     const all = [...selectSample(readLabels('javascript'), WIDER_SET_SIZES.javascript), ...sets.flat()];
     expect(new Set(all.map(({ name }) => name)).size).toBe(all.length);
   });

@@ -64,11 +64,12 @@ function readSet(set: string): Repository[] {
   });
 }
 
-/** JS/TS repositories outside the sample. The fixes were developed with all of these sets except `unread`, on which nothing is tuned. */
+/** JS/TS repositories outside the sample. The fixes were developed with all of these sets except `unread` and `release`, on which nothing is tuned. */
 export const SETS = {
   learn: () => readSet('learn'),
   'learn-2': () => readSet('learn-2'),
   'blind-1': () => readSet('blind-1'),
   'blind-2': () => readSet('blind-2'),
   unread: () => readSet('unread'),
+  release: () => readSet('release'),
 } satisfies Record<string, () => Repository[]>;
