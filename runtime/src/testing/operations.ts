@@ -118,6 +118,7 @@ const DECODERS: Readonly<Record<string, Decoder>> = {
   MOVE: (args) => decodeUnknown(args.slice(0, 1)),
   MSET: decodePairs,
   MSETNX: decodePairs,
+  MSETEX: ([count, ...pairs], nowMs) => decodePairs(pairs.slice(0, 2 * Number(count)), nowMs),
   ...Object.fromEntries(MUTATIONS.map((name) => [name, decodeMutation])),
 };
 

@@ -170,7 +170,8 @@ test.each([
 ] as const)("decodes every %s command of the engine's table", (kind, type) => {
   for (const name of commandsOfKind(kind)) {
     const unit = commandSpec(name)?.ttl?.unit;
-    const [operation] = decodeCommand(name.toUpperCase(), unit ? ['k', '7'] : ['k'], 0);
+    const count = commandSpec(name)?.keys === 'countedPairs' ? ['1'] : [];
+    const [operation] = decodeCommand(name.toUpperCase(), [...count, 'k', ...(unit ? ['7'] : [])], 0);
     expect(operation?.type, name).toMatch(type);
     if (unit) expect(operation, name).toMatchObject({ ttlMs: unit.startsWith('EX') ? 7_000 : 7 });
   }
