@@ -9,6 +9,15 @@ import { slimTypescript } from './slim-typescript.mjs';
 const here = import.meta.dirname;
 const { version } = JSON.parse(await readFile(`${here}/package.json`, 'utf8'));
 
+/** The analysis and the frontends load the plugin's libraries from one file. */
+const shareVendor = {
+  name: 'share-vendor',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/vendor\.cjs$/ }, ({ kind }) =>
+      kind === 'entry-point' ? null : { path: './vendor.js', external: true },
+    ),
+};
+
 await rm(`${here}/dist`, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: here,
@@ -19,6 +28,7 @@ const { metafile } = await build({
     typescript: 'src/server/analysis/typescript.ts',
     frontends: 'src/server/analysis/frontends.ts',
     'eslint-levels': 'src/server/eslint/main.ts',
+    vendor: '../eslint-plugin/dist/support/vendor.cjs',
   },
   outdir: 'dist',
   bundle: true,
@@ -35,8 +45,9 @@ const { metafile } = await build({
   alias: {
     'eslint-plugin-lockproof/languages': `${here}/../eslint-plugin/dist/languages/index.js`,
     'web-tree-sitter': createRequire(import.meta.url).resolve('web-tree-sitter'),
+    acorn: createRequire(import.meta.url).resolve('acorn'), // one copy for its CommonJS and ES importers
   },
-  plugins: [slimTypescript],
+  plugins: [slimTypescript, shareVendor],
   metafile: true,
   logLevel: 'warning',
 });

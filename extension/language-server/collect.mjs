@@ -7,6 +7,7 @@ const PARTS = [
   'analysis.js',
   'typescript.js',
   'frontends.js',
+  'vendor.js',
   'tree-sitter',
   'eslint-levels.js',
   'rules',
