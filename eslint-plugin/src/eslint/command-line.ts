@@ -41,11 +41,12 @@ const readArguments = lazy(() =>
 
 export const readFlags = (): ReturnType<typeof readArguments>['values'] => readArguments().values;
 
-/** True if the command line names this file or a folder above it. A glob is not expanded. */
-export function isNamed(path: string): boolean {
+/** True if the command line names this file or a folder above it. Null if only a glob may do so. */
+export function isNamed(path: string): boolean | null {
   const { positionals } = readArguments();
   const targets = (positionals.length > 0 ? positionals : ['.']).map((each) => canonicalPath(resolve(each)));
-  return targets.some((target) => path === target || path.startsWith(target + sep));
+  if (targets.some((target) => path === target || path.startsWith(target + sep))) return true;
+  return positionals.some((each) => /[*?{]/.test(each)) ? null : false;
 }
 
 const isEveryOptionKnown = lazy(() =>

@@ -3,6 +3,7 @@ import { isAbsolute } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
 import type { Rule } from 'eslint';
 import { mayUseRecordedHelper } from '../api/baseline/configured.js';
+import type { FixRequest } from '../fixes/index.js';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.js';
 import { lazy, once } from '../support/once.js';
 import type { OpenFile } from '../project/interfaces.js';
@@ -86,8 +87,12 @@ export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => 
 
 const reached = new Set<string>();
 
-/** True if this run of `eslint --fix` has yet to come to a file. */
-export const fixesLater = (path: string): boolean => writesFixes() && !reached.has(path) && isNamed(path);
+/** When `eslint --fix` will fix another file. Any other host is taken to come to it in a later run. */
+export const whenFixed: NonNullable<FixRequest['whenFixed']> = (path) => {
+  const isInRun = writesFixes() ? isNamed(path) : null;
+  if (isInRun === false) return 'never';
+  return isInRun && !reached.has(path) ? 'inThisRun' : 'inNextRun';
+};
 
 const NO_SETTINGS = {};
 

@@ -27,7 +27,7 @@ import { discardEslintCacheIfFixed } from './eslint-cache.js';
 import { allDirectivesOf, deferToFormerRule, directivesOf } from './former-rules.js';
 import {
   dropTreesWhenIdle,
-  fixesLater,
+  whenFixed,
   openLintedFile,
   runningRulesOf,
   type LintedFile,
@@ -180,7 +180,7 @@ function checkCode(run: RuleRun, model: Model, file: OpenFile, options: RuleOpti
     const { advice, ...offer } = isHidden
       ? {}
       : recoverFrom(QueryBudgetError, { advice: adviseByHand() }, () =>
-          model.trackPlan(file, () => offerFix({ ...report, file, fixesLater }, context.sourceCode)),
+          model.trackPlan(file, () => offerFix({ ...report, file, whenFixed }, context.sourceCode)),
         );
     const byHand = advice && withRepair(advice, report);
     return { node: report.node, ...describe(run, report, byHand), ...offer };

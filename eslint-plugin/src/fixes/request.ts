@@ -21,8 +21,8 @@ export interface FixRequest {
   readonly fallbackCaller?: Span | undefined;
   /** True if the host can edit only one file at a time. */
   readonly singleFile?: boolean | undefined;
-  /** For such a host: true for a file that it will fix later in the same run. */
-  readonly fixesLater?: ((path: string) => boolean) | undefined;
+  /** For such a host: when it comes to another file. The default is the next run. */
+  readonly whenFixed?: ((path: string) => 'inNextRun' | 'inThisRun' | 'never') | undefined;
 }
 
 export interface FixContext {

@@ -264,7 +264,14 @@ test('--fix, run three times, repairs the callers of a helper in another file, a
   });
   const eslint = (...flags: string[]) =>
     spawnSync(join(repository, 'node_modules/.bin/eslint'), flags, { cwd: root, encoding: 'utf8' });
-  expect(eslint('--fix').status).toBe(1);
+  const countErrors = (): number => eslint().stdout.match(/ error .* lockproof\//g)?.length ?? 0;
+  expect(countErrors()).toBe(2);
+  // This command would never come to the callers.
+  expect(eslint('--fix', 'mutex.js').stdout).toContain('lockproof check --fix`');
+  expect(readFileSync(at('mutex.js'), 'utf8')).toBe(MUTEX);
+
+  eslint('--fix');
+  expect(countErrors()).toBe(1);
 
   const accepted = {
     'lockproof/no-blind-release': { count: 1 },

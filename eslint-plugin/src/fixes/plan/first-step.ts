@@ -59,7 +59,7 @@ export function assessFirstStep(
 }
 
 /** Each further file of the fix needs a report to carry its step. In between it gets one, and that must not be more than the helper has now. */
-function canFinish({ file, fixesLater }: FixRequest, { edits }: Draft, runs: readonly RacingRun[]): boolean {
+function canFinish({ file, whenFixed }: FixRequest, { edits }: Draft, runs: readonly RacingRun[]): boolean {
   const others = new Set(runs.map((run) => run.file.path).filter((path) => path !== file.path));
   const edited = new Set(edits.flatMap(({ path = file.path }) => (path === file.path ? [] : path)));
   if (others.size !== edited.size || ![...edited].every((path) => others.has(path))) return false;
@@ -70,7 +70,8 @@ function canFinish({ file, fixesLater }: FixRequest, { edits }: Draft, runs: rea
     .locks()
     .findingsOf(...RACES)
     .filter(({ reportedCall }) => calls.has(reportedCall.call));
-  return [...others].filter((path) => !fixesLater?.(path)).length <= own.length;
+  const times = [...others].map((path) => whenFixed?.(path));
+  return !times.includes('never') && times.filter((time) => time !== 'inThisRun').length <= own.length;
 }
 
 function changesCallers({ file }: FixRequest, { edits }: Draft, { files }: Rewrite): boolean {
