@@ -57,8 +57,10 @@ describe.each([
   });
 
   it('is clean after the quick fix of either half', async () => {
+    // A fix covers every file that takes its key, and the project has a `stock.ts`.
+    const own = name === 'stock.ts' ? text : text.replace('order:lock', 'cart:lock');
     for (const half of [0, 1]) {
-      const document = await server.open(project.folder, name, language, text);
+      const document = await server.open(project.folder, name, language, own);
       const diagnostic = (await document.diagnostics())[half];
       if (!diagnostic) throw new Error(`diagnostic ${half} is missing`);
       const [fix, ...others] = await document.codeActions(diagnostic.range, ['quickfix']);

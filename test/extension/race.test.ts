@@ -110,9 +110,11 @@ ${REDIS}export async function run(work) {
 });
 
 it('follows its finding through edits, and ends well on the lines of the fixed code', async () => {
-  const document = await createWorkspace(server).open('stock.ts');
+  // A fix covers every file that takes its key, also those of the other tests.
+  const text = wrongLock.replace('order:lock', 'cart:lock');
+  const document = await createWorkspace(server, { 'stock.ts': text }).open('stock.ts');
   const findingId = (await raceAt(document, 'redis.del(key)'))?.findingId;
-  await document.change(`\n\n${wrongLock}`);
+  await document.change(`\n\n${text}`);
   const params = { textDocument: { uri: document.uri }, position: document.rangeOf('').start, findingId };
   const fix = await server.connection.sendRequest(FixRequest, params);
   const fixed = (await raceAt(document, '', findingId))?.fixed;

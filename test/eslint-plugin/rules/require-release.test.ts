@@ -46,8 +46,8 @@ b\`;
 export async function run(key: string, work: (sql: string) => Promise<void>) {
   const token = crypto.randomUUID();
   if ((await redis.set(key, token, 'PX', 8000, 'NX')) !== 'OK') return;
-  // the work
   try {
+    // the work
     const sql = \`a
 b\`;
 
@@ -92,8 +92,8 @@ b\`;
 export async function run(key: string, work: (sql: string) => Promise<void>) {
   const token = crypto.randomUUID();
   if ((await redis.set(key, token, 'PX', 8000, 'NX')) !== 'OK') return;
-  // the work
   try {
+    // the work
     const sql = \`a
 b\`;
 
