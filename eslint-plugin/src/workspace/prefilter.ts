@@ -31,12 +31,16 @@ const NAMED_OPTION = String.raw`set(?=${OPEN_CALL}(?:${ARGUMENT}){2}(?:\s*[\w.]+
 const AWAITED_SET = String.raw`set(?<=[=!(]\s{0,40}await [\w.#!?()\s]{1,120})`;
 const CHAINED_SET = String.raw`set(?=${OPEN_CALL}(?:${ARGUMENT}){2}\s*[\w.]+,?\s*\)\s*\.then\()`;
 
+/** The name that opens the arguments of a raw command. A client's own code builds its commands with `push` or a constructor. */
+const RAW_COMMAND =
+  /(?:EVAL|eval|DELE|DELI)(?<=(?<!push|\.Command)[([]\s{0,40}['"]\w{4})(?:SHA|sha|X|FEQ)?['"]/;
+
 /**
  * Commands that can form a lock without any of those words, except in a client adapter that forwards every command. A SET whose reply
  * is read may get its options from another file.
  */
 const CONDITIONAL = new RegExp(
-  String.raw`['"](?:EVAL|eval|DELEX|DELIFEQ)|\.(?:eval(?:[sS]ha)?(?:Async)?|del(?:[eE]x|[iI]f[eE]q)|incr|get[sS]et|exists|${AWAITED_SET}|${CHAINED_SET}|${NAMED_OPTION})${OPEN_CALL}`,
+  String.raw`\.(?:eval(?:[sS]ha)?(?:Async)?|del(?:[eE]x|[iI]f[eE]q)|incr|get[sS]et|exists|${AWAITED_SET}|${CHAINED_SET}|${NAMED_OPTION})${OPEN_CALL}`,
 );
 const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
 
@@ -75,9 +79,8 @@ const LOCK_OR_LIBRARY = new RegExp(
   [LOCK.source, ...LIBRARY_NAMES.split('|').filter((name) => !LOCK.test(name))].join('|'),
 );
 
-const mayAcquire = (text: string): boolean =>
-  LOCK_OR_LIBRARY.test(text) ||
-  (CONDITIONAL.test(text) && !isClientAdapter(text)) ||
+const mayAcquireUnnamed = (text: string): boolean =>
+  ((CONDITIONAL.test(text) || RAW_COMMAND.test(text)) && !isClientAdapter(text)) ||
   (DELETE.test(text) && (guardsWithFlag(text) || COMPARED_THEN_DELETED.test(text)));
 
 const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:${SET_IF_MISSING}\w*[(<]|f?nx\b|[hm]?setnx|onlyIfDoesNotExist|only_if_none_exist|${LIBRARY_NAMES})`;
@@ -122,9 +125,14 @@ const ANY_DELETE =
 /** The declaration of a function that is only called `release`. */
 const RELEASE_FUNCTION = /(?<![\w.])release\s*[(<:=]|\.release\s*=/;
 
-/** True if the text may release a lock by GET, compare and DEL, without any acquire. */
-const mayReleaseAlone = (text: string): boolean =>
-  ANY_DELETE.test(text) && ANY_GET.test(text) && (LOCK_WORD.test(text) || RELEASE_FUNCTION.test(text));
+/**
+ * True if the text may release a lock by GET, compare and DEL, without any acquire.
+ * @param hasSign false if an earlier search has ruled out a lock word
+ */
+const mayReleaseAlone = (text: string, hasSign: boolean): boolean =>
+  ((hasSign && LOCK_WORD.test(text)) || (text.includes('release') && RELEASE_FUNCTION.test(text))) &&
+  ANY_DELETE.test(text) &&
+  ANY_GET.test(text);
 
 /** A script is analysed where it is sent, so a module that only exports script text is skipped. */
 const CODE = /\) *\{|=>|await |def |eval|fcall|Command\(|Script\(|func /i;
@@ -132,10 +140,14 @@ const holdsOnlyScripts = (text: string): boolean =>
   text.includes('redis.call') && /^export(?: |s\.)/m.test(text) && !CODE.test(text);
 
 /** @param names further strings whose presence is enough; see `namesIn` */
-export const mayContainLock = (text: string, names: readonly string[] = []): boolean =>
-  (mayAcquire(text) && !holdsOnlyScripts(text) && mayOperate(text)) ||
-  mayReleaseAlone(text) ||
-  names.some((name) => text.includes(name));
+export function mayContainLock(text: string, names: readonly string[] = []): boolean {
+  const hasSign = LOCK_OR_LIBRARY.test(text);
+  return (
+    ((hasSign || mayAcquireUnnamed(text)) && !holdsOnlyScripts(text) && mayOperate(text)) ||
+    mayReleaseAlone(text, hasSign) ||
+    names.some((name) => text.includes(name))
+  );
+}
 
 /** The least that a lock on a configured key shows when the key itself is imported. */
 export const maySetAndDelete = (text: string): boolean =>
