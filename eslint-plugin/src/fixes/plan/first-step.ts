@@ -23,10 +23,11 @@ const listOutsideRuns = ({ file, node }: FixRequest): RacingRun[] =>
 export function findForeignChange(
   request: FixRequest,
   { edits, moved, signatures }: Draft,
+  stepIn: string,
 ): Span | undefined {
   const { file } = request;
-  const edit = edits.find(({ path = file.path }) => path !== file.path);
-  if (edit?.path) return { path: edit.path, range: edit.range };
+  const edit = edits.find(({ path = file.path }) => path !== stepIn);
+  if (edit) return { path: edit.path ?? file.path, range: edit.range };
   const [run] = moved && signatures?.length ? listOutsideRuns(request) : [];
   return run && { path: run.file.path, range: [0, 0] };
 }
@@ -39,6 +40,7 @@ export function findForeignChange(
 export function assessFirstStep(
   request: FixRequest,
   whole: Draft,
+  stepIn: string,
   verify: boolean,
   hasSafeFix: HasSafeFix,
 ): Assessment | null {
@@ -46,11 +48,12 @@ export function assessFirstStep(
   // The move of a single request may have to leave the fallback, so it only continues what a whole move has begun.
   const isBegun = !!cause && isBetweenSteps(cause);
   const step =
-    whole.caveats?.length || (whole.moved && !isBegun) ? null : (whole.firstStep?.(file.path) ?? null);
+    whole.caveats?.length || (whole.moved && !isBegun) ? null : (whole.firstStep?.(stepIn) ?? null);
   if (!isDraft(step)) return null;
   const acquires = (whole.tokenRoutes ?? []).flatMap(({ site }) => site.partners.map(({ use }) => use.call));
   const runs = [...new Set([node, ...acquires])].flatMap((call) => [...listRacingRuns(file, call)]);
-  if (!isBegun && !canFinish(request, whole, runs)) return null;
+  const home = stepIn === file.path ? file : file.open(stepIn);
+  if (!home || (!isBegun && !canFinish({ ...request, file: home }, whole, runs))) return null;
   if (assessDraft(request, whole, verify, false).fix.kind !== 'safe') return null;
   const requests = isBegun ? [] : runs.flatMap((run) => requestOfRun(run) ?? []);
   if (!requests.every((other) => other.file.path === file.path || hasSafeFix(other, true))) return null;

@@ -26,6 +26,8 @@ export interface PlanOptions {
   readonly verify?: boolean | undefined;
   /** For ESLint, which cannot edit other files. */
   readonly singleFile?: boolean | undefined;
+  /** With `singleFile`: the file of a helper, which may be edited instead of the reported one. */
+  readonly stepIn?: string | undefined;
   /** For a helper's finding: fixes only the lock that makes this call. */
   readonly caller?: Span | undefined;
   /** For a helper's finding: fixes all of its locks if that is possible, and otherwise the one that makes this call. */
@@ -153,11 +155,11 @@ function assess(
   options: PlanOptions,
 ): Assessment | Obstacle | null {
   if (!isDraft(candidate)) return candidate;
-  const { verify = true, singleFile, keepsTests, ignoresOthers } = options;
-  const foreign = singleFile && findForeignChange(request, candidate);
+  const { verify = true, singleFile, keepsTests, ignoresOthers, stepIn = request.file.path } = options;
+  const foreign = singleFile && findForeignChange(request, candidate, stepIn);
   if (foreign)
     return (
-      catchObstacle(() => assessFirstStep(request, candidate, verify, askOthers({ verify }))) ??
+      catchObstacle(() => assessFirstStep(request, candidate, stepIn, verify, askOthers({ verify }))) ??
       new Obstacle(candidate.caveats?.length ? 'callersToken' : 'otherFiles', foreign)
     );
   return catchObstacle(() => {
