@@ -172,7 +172,7 @@ function writeCheckFix(
   // A SET that stores anything but the value that was compared is more than a renewal.
   const { value } = use.command;
   const role = value && textOf(value) !== token.text ? 'overwrite' : use.role;
-  const changed = { ...use, role, guard: source === 'merged' ? use.guard : null };
+  const changed = { ...use, role, guard: source === 'merged' ? use.guard : null, keptRead: read };
   const edits = makeAtomic(plan, changed, token, {
     all: [],
     keepsRedisErrors: keepsRedisErrors || source === 'merged',

@@ -11,7 +11,12 @@ export interface LockChange {
   readonly moved?: readonly MovedCall[];
 }
 
-export type ChangedUse = JavaScriptUse;
+export interface ChangedUse extends JavaScriptUse {
+  /** The read of a check that stays in front of the command, and is therefore not its `guard`. */
+  readonly keptRead?: JavaScriptUse;
+}
+
+export const readOf = ({ guard, keptRead }: ChangedUse): JavaScriptUse | undefined => guard?.read ?? keptRead;
 
 export interface MovedCall {
   readonly call: CallExpression;

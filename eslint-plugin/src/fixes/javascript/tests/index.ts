@@ -15,7 +15,7 @@ import { importsRandomToken } from '../text/names.js';
 import { passesForClient } from './answering.js';
 import { listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
-import { becomesScript, type ChangedUse, type LockChange } from './change.js';
+import { becomesScript, readOf, type ChangedUse, type LockChange } from './change.js';
 import {
   findGeneratedDouble,
   listManualMocksOf,
@@ -43,7 +43,7 @@ export function findTestDoubts(change: LockChange): Caveat[] {
   const scripts = uses.filter(becomesScript);
   const acquires = changesValue ? uses.filter(({ role }) => role === 'acquire') : [];
   const callers = moved.map(({ call }) => call);
-  const reads = scripts.flatMap(({ guard }) => guard?.read ?? []);
+  const reads = scripts.flatMap((use) => readOf(use) ?? []);
   const tokenMakers = callers.length > 0 ? callers : acquires.map(({ call }) => call);
   const wanted = {
     stubbed: scripts.flatMap(callsOf),

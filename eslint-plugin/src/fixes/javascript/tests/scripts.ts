@@ -13,7 +13,7 @@ import {
   writeAnswering,
   writeGeneratedAnswering,
 } from './answering.js';
-import { methodOf, type ChangedUse } from './change.js';
+import { methodOf, readOf, type ChangedUse } from './change.js';
 import {
   findGeneratedDouble,
   listManualMocksOf,
@@ -25,6 +25,7 @@ import {
   constantReplyOf,
   isListedName,
   listSpies,
+  setsReply,
   listStubUses,
   membersNamed,
   nodesNamed,
@@ -110,7 +111,10 @@ function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
     ...(membersNamed(suite, name).length > 0 ? [] : listStubUses(suite, name).map(({ node }) => node)),
     ...nodesNamed(suite, name).filter(isListedName),
   ]);
-  return spy && caveatAt('testExpectsCall', spy);
+  // The script compares what Redis holds, and not what a stub of the check's read replies.
+  const read = readOf(use);
+  const found = spy ?? (read && listSpies(suite, methodOf(read)).find(setsReply));
+  return found && caveatAt('testExpectsCall', found);
 }
 
 /** True if a double keeps no state, its `eval` always succeeds, and no test looks at either command. */

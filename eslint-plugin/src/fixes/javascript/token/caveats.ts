@@ -30,7 +30,7 @@ export function assertRaceRemoved({ changesValue, refs, move }: TokenPlan, sites
 export function listCaveats(
   plan: TokenPlan,
   sites: readonly Site[],
-  uses: readonly JavaScriptUse[] = [...plan.refs.keys()],
+  uses: LockChange['uses'] = [...plan.refs.keys()],
   moved: LockChange['moved'] = [],
 ): Caveat[] {
   const tests = findTestDoubts({ uses, changesValue: plan.changesValue, moved });

@@ -14,7 +14,7 @@ import { targetOf } from '../../../semantic/resolution/definitions.js';
 import { chainedCall, invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
 import { IMPORTS } from '../../../semantic/reach.js';
 import { referencesIn } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesByName, nodesOfType } from '../../../semantic/sources.js';
+import { fileOf, nodesByName, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { resolve, soleValueOf } from '../../../semantic/resolution/values.js';
 import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.js';
@@ -73,9 +73,20 @@ export const listSpies = (suite: Scope, name: string): Node[] =>
       if (parent?.type !== 'CallExpression')
         return isListedName(node) ? listSpiesByVariable(suite.programs) : [];
       const helper = targetOf(parent.callee, IMPORTS);
-      return listSpiesByVariable(helper ? [helper] : []).length > 0 ? parent : [];
+      if (!helper) return mayBeForeignSpy(parent, node) ? parent : [];
+      return listSpiesByVariable([helper]).length > 0 ? parent : [];
     });
   });
+
+/** False for a spy that passes its calls on to the method. */
+export const setsReply = (spy: Node): boolean =>
+  !isCallOf(spy, ['spyOn', 'spy']) || isCallOf(chainedCall(spy), SETS_REPLY);
+
+/** Heuristic: a package's function that gets an object and a method's name, as in `mock.data(app.redis, 'get', value)`. */
+function mayBeForeignSpy({ callee, arguments: [object, method] }: CallExpression, name: Node): boolean {
+  const words = object && method === name ? `${textOf(callee)} ${textOf(object)}` : '';
+  return /mock|stub|spy|fake|patch|replace|redis|valkey/i.test(words) && !/^(?:assert|expect)\b/.test(words);
+}
 
 /** A spy whose method varies, as in a helper or a loop, may be given any name that the tests pass or list. */
 const listSpiesByVariable = (roots: readonly Node[]): Node[] =>
