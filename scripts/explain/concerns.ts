@@ -33,7 +33,8 @@ function printObstacle(obstacle: Obstacle): string[] {
   return [`obstacle ${reason}${printAt(at)}: ${text.en}`, `  by ${printCallers(obstacle)}`];
 }
 
-const printDoubt = (caveat: Caveat): string => `doubt ${caveat.change}${printAt(caveat.at)}: ${describeChange(caveat).en}`;
+const printDoubt = (caveat: Caveat): string =>
+  `doubt ${caveat.change}${printAt(caveat.at)}: ${describeChange(caveat).en}`;
 
 function printOrObstacle(print: () => string[]): string[] {
   const result = catchObstacle(print);

@@ -9,7 +9,7 @@ it.each(SNIPPETS)('shows $rule for $title', async ({ rule, extension, code }) =>
   const name = `snippet.${extension}`;
   const document = await createWorkspace(server, { [name]: code }).open(name);
   const rules = (await document.diagnostics()).flatMap(
-    ({ code }) => String(code).match(/^lockproof\/.*/) ?? [],
+    ({ code }) => /^lockproof\/.*/.exec(String(code)) ?? [],
   );
   if (rule === 'none') expect(rules).toEqual([]);
   else expect(rules).toContain(`lockproof/${rule}`);

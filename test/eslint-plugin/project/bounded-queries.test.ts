@@ -10,7 +10,9 @@ import { TANGLES, times } from './tangles.js';
 /** Analyses a project with one wrong lock, and plans its fix. */
 async function countSteps(files: Files): Promise<number> {
   let steps = 0;
-  const count = (): void => void steps++;
+  const count = (): void => {
+    steps++;
+  };
   const { project, summarize } = setUp(files);
   subscribe('lockproof:query-step', count);
   try {

@@ -81,15 +81,11 @@ export async function lockproofHere(
   process.chdir(cwd);
   process.env = { ...before.env, LC_ALL: 'C', ...env };
   try {
-    const code = await runHere(
-      args,
-      new Terminal(args.includes('--json'), out as unknown as Screen, aside as unknown as Screen),
-      {
-        atEnd: (undo) => undos.unshift(undo),
-        untilStopped: () => stopped,
-        withSignalsDeferred: async (work) => work(),
-      },
-    );
+    const code = await runHere(args, new Terminal(args.includes('--json'), out, aside), {
+      atEnd: (undo) => undos.unshift(undo),
+      untilStopped: () => stopped,
+      withSignalsDeferred: async (work) => work(),
+    });
     for (const undo of undos) await undo();
     return { code, stdout: out.text, stderr: aside.text };
   } finally {
@@ -113,8 +109,6 @@ export async function checkJson(
   const json = JSON.parse(run.stdout) as CheckJson;
   return { ...json, ...run, wrongFiles: [...new Set(json.findings.map(({ file }) => file))] };
 }
-
-type Screen = NodeJS.WriteStream;
 
 class Capture extends Writable {
   text = '';

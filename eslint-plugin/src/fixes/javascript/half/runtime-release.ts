@@ -28,7 +28,7 @@ import { Names } from '../text/names.js';
 
 /** Only drafts without a doubt, because a log line beside the user's script does the same job. */
 export function* listRuntimeReleases(file: OpenFile, lock: FileLock, reported: Node): Generator<Draft> {
-  const all = (mayImportRuntime(file) && unlessDeclined(() => searchSites(file, lock))) || [];
+  const all = mayImportRuntime(file) ? (unlessDeclined(() => searchSites(file, lock)) ?? []) : [];
   const site = all.find(({ call }) => call === reported);
   const token = site && findComparedToken(site.use);
   // The runtime would report the release of a precaution as a loss, and a fallback is there for the errors of the client's own script.
