@@ -49,12 +49,18 @@ test.each([
   ['a map before a list', 'seen.set(key, value)\nreport(a, b, c, d)'],
   ['an update of several columns', 'db.update(jobs).set({ a, b, c, d, e });'],
   ['a cache', 'await redis.del(key);'],
+  [
+    'an index of modules',
+    "const SETNX_1 = require('./SETNX');\nexports.default = { setNX: SETNX_1.default };",
+  ],
 ])('%s does not open it', (_, code) => {
   expect(mayContainLock(code)).toBe(false);
 });
 
 test.each([
   "const ok = await redis.set(key, 1, 'NX');",
+  'const claim = promisify(client.setnx).bind(client);',
+  'if (await setnxAsync(key, 1)) await work();',
   'redis.set(`job:${id}`, JSON.stringify({ by: name(a, b) }), UNIT, 500, MODE);',
   'const locked = await redis.get(key); if (!locked) await redis.setex(key, 9, 1);',
   'if ((await redis.incr(key)) > 1) return; await work(); await redis.del(key);',

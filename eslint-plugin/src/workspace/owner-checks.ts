@@ -13,6 +13,7 @@ const MAX_DISTANCE = 1_500;
 
 /** True if a key is read, something is compared, and the same key is then deleted or renewed. */
 export const mayCheckOwner = (text: string): boolean =>
+  text.includes('.get(') &&
   CHANGE.test(text) &&
   [...text.matchAll(READ)].some(({ 1: key = '', index }) => {
     const rest = text.slice(index, index + MAX_DISTANCE);

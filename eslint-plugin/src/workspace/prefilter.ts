@@ -71,9 +71,6 @@ const guardsWithFlag = (text: string): boolean =>
 const COMPARED_THEN_DELETED =
   /\.(?:del|unlink)\(([^,()\n]{1,80})\)(?<=\.get\(\1\)[^]{0,120}?[=!]==?[^]{0,240})/;
 
-/** Both patterns above need one, so most files are searched once instead of twice. */
-const DELETE = /\.(?:del|unlink)\(/;
-
 /** Each alternative slows the search of every file, so this leaves out the libraries that have a lock word in their name. */
 const LOCK_OR_LIBRARY = new RegExp(
   [LOCK.source, ...LIBRARY_NAMES.split('|').filter((name) => !LOCK.test(name))].join('|'),
@@ -81,9 +78,11 @@ const LOCK_OR_LIBRARY = new RegExp(
 
 const mayAcquireUnnamed = (text: string): boolean =>
   ((CONDITIONAL.test(text) || RAW_COMMAND.test(text)) && !isClientAdapter(text)) ||
-  (DELETE.test(text) && (guardsWithFlag(text) || COMPARED_THEN_DELETED.test(text)));
+  guardsWithFlag(text) ||
+  (text.includes('.get(') && COMPARED_THEN_DELETED.test(text));
 
-const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:${SET_IF_MISSING}\w*[(<]|f?nx\b|[hm]?setnx|onlyIfDoesNotExist|only_if_none_exist|${LIBRARY_NAMES})`;
+/** SETNX counts as a member, a string or a call, and not as the name of a module or a variable. */
+const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:${SET_IF_MISSING}\w*[(<]|f?nx\b|[hm]?setnx(?:(?<=[.'\x22\x60]\w+)|\w*[(<])|onlyIfDoesNotExist|only_if_none_exist|${LIBRARY_NAMES})`;
 
 /** Releases, renewals, and calls that can be wrong by themselves. */
 const OPERATION = new RegExp(
