@@ -1,13 +1,13 @@
 /** Removes the comments that a fix makes untrue, or leaves without a subject. All others stay. */
-import { ancestorsOf } from 'lockproof-engine/syntax';
+import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { stringValue } from '../../../semantic/syntax/ast.js';
-import { sourceOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine } from '../import/text.js';
-import { removeLines, replaceRange } from './edits.js';
+import { insertBefore, lines, removeLines, replaceRange } from './edits.js';
 
 /** Records that the comments in the edit's range are meant to go with it. */
 export const dropComments = (edit: DraftEdit): DraftEdit => ({ ...edit, dropsComments: true });
@@ -24,6 +24,24 @@ const commentsAbove = (statement: Node): TSESTree.Comment[] => {
     .getCommentsBefore(statement)
     .filter(({ range }) => range[0] >= start);
 };
+
+/** Inserts a paragraph above a statement. A comment that explains a parameter stays with its function, even across a blank line. */
+export function insertParagraph(statement: Node, code: string): DraftEdit {
+  const source = sourceOf(statement);
+  const end = source.getTokenBefore(statement)?.loc.end.line ?? Infinity;
+  const notes = source.getCommentsBefore(statement).filter(({ loc }) => loc.start.line > end);
+  const parameters = (nodesIn(statement).find(isFunction)?.params ?? []).map((one) =>
+    propertyName(one.type === 'AssignmentPattern' ? one.left : one),
+  );
+  const explained = notes.flatMap((note) => findInComment(note, EXPLAINS_NAME));
+  const [first] = notes;
+  const isOwn = explained.some(([[, tagged, listed]]) => parameters.includes(tagged ?? listed ?? ''));
+  if (!first || !isOwn || notes.some(isDirective)) return insertBefore(statement, lines(code, ''));
+  return replaceRange(statement, [first.range[0], first.range[0]], lines(code, '', ''));
+}
+
+/** `@param {string} key`, or a line that opens with `key -` or `key:`. */
+const EXPLAINS_NAME = /@param (?:\{.*?\} )?\[?([\w$]+)|^[\s*]*([\w$]+) ?[-:] /gm;
 
 /** Removes a statement with the comment behind it. The one above goes too, unless it may also be about the lines that follow. */
 export function removeWithComments(statement: Node, mayDropAbove = true): DraftEdit {

@@ -14,7 +14,8 @@ import { mayImportRuntime, mayLackRandomUuid } from '../../manifest.js';
 import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { specifierOf } from '../import/syntax.js';
-import { insertBefore, lines, stringLiteral } from './edits.js';
+import { insertParagraph } from './comments.js';
+import { lines, stringLiteral } from './edits.js';
 import { prefersGlobalCrypto } from './global-crypto.js';
 import { getOrInsert } from '../../../support/groups.js';
 
@@ -135,7 +136,7 @@ export class Names {
     );
     const pathOf = ({ at }: Import): string => fileOf(at[0]).path;
     const constants = [...this.constants.values()].map(({ code, firstUse }) =>
-      insertBefore(firstStatementWithCode(firstUse), lines(code, '')),
+      insertParagraph(firstStatementWithCode(firstUse), code),
     );
     const importEdits = imports.flatMap((request) =>
       (resolveImport(request) ?? decline('importClash', request.at[0])).edits.map((edit) => ({

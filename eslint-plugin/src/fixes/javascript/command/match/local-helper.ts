@@ -8,6 +8,7 @@ import { functionsAround, isOptionalChain, unwrap } from '../../../../semantic/s
 import type { RedisCommand } from '../../../../semantic/redis/commands.js';
 import { ownerOf } from '../../../../semantic/types/contracts.js';
 import { asParameter, resultsOf } from '../../../../semantic/syntax/functions.js';
+import { targetOf, valuesOf } from '../../../../semantic/resolution/definitions.js';
 import { callersOf } from '../../../../semantic/resolution/references.js';
 import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import {
@@ -21,7 +22,13 @@ import {
 import { evaluateKey } from '../../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../../semantic/types/infer.js';
 import { resolve } from '../../../../semantic/resolution/values.js';
-import { asConstant, bindingOf, declaratorOf, readsOf } from '../../../../semantic/syntax/variables.js';
+import {
+  asConstant,
+  bindingOf,
+  declaratorOf,
+  readsOf,
+  variableNamed,
+} from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
 import { annotatedTypeOf } from '../../text/parameters.js';
@@ -126,9 +133,28 @@ function writeTypeOf(client: Node): string | null {
   const call = value?.type === 'AwaitExpression' ? value.argument : value;
   if (call?.type !== 'CallExpression' || call.callee.type !== 'Identifier') return null;
   if (call.arguments.length > 0 || call.typeArguments || isLocal(call.callee)) return null;
+  const named = findDeclaredClient(call.callee, call !== value);
+  if (named) return named;
   const result = `ReturnType<typeof ${call.callee.name}>`;
   const settled = call === value ? result : `Awaited<${result}>`;
   return isAlwaysSet(client) ? settled : `NonNullable<${settled}>`;
+}
+
+/** The `Redis` of a function in this file that declares `Promise<Redis | null>`. A type of the project could hide a `null`. */
+function findDeclaredClient(callee: Node, isAwaited: boolean): string | null {
+  const fn = targetOf(callee);
+  const [declared, overload] = bindingOf(callee)?.identifiers ?? [];
+  if (!fn || sourceOf(fn) !== sourceOf(callee) || fn.typeParameters) return null;
+  if (!declared || overload || annotatedTypeOf(declared) || functionsAround(fn).length > 0) return null;
+  const result = fn.returnType?.typeAnnotation;
+  const isPromise = result?.type === 'TSTypeReference' && textOf(result.typeName) === 'Promise';
+  const settled = isAwaited && isPromise ? result.typeArguments?.params[0] : result;
+  const [type, another] = (settled?.type === 'TSUnionType' ? settled.types : [settled]).filter(
+    (one) => one?.type !== 'TSNullKeyword' && one?.type !== 'TSUndefinedKeyword',
+  );
+  if (another || type?.type !== 'TSTypeReference' || type.typeArguments) return null;
+  const [imported] = variableNamed(fn, textOf(type))?.identifiers ?? [];
+  return imported && valuesOf(imported)[0]?.kind === 'package' ? textOf(type) : null;
 }
 
 const isSameClient = (one: Node, other: Node): boolean => textOf(resolve(one)) === textOf(resolve(other));

@@ -17,7 +17,7 @@ import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js'
 import { onlyStatementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { removeWithComments } from '../../text/comments.js';
+import { removeWithComments, removeWithNote } from '../../text/comments.js';
 import {
   append,
   block,
@@ -85,6 +85,10 @@ function removeOwnBranch(branch: Node, isPositive: boolean, statement: Node): Dr
   return hasComment && statementsIn(statement.parent) ? null : replaceRange(branch, [start, end], '');
 }
 
+/** Heuristic: a comment that says no more than what the command does. */
+const NAMES_RENEWAL =
+  /^\s*(?:extend|renew|refresh|reset)(?: (?:the|its|lock|lease|ttl|expiry|expiration))*\W*$/i;
+
 /**
  * Sends a renewal as the last term of a check that has to stay.
  *
@@ -104,7 +108,7 @@ export function joinCheck({ branch, isPositive, statement }: JoinedCheck, rewrit
   return [
     prepend(test, (isNegated ? '!(' : '') + (isLooser ? '(' : '')),
     append(test, (isLooser ? ')' : '') + term + (isNegated ? ')' : '')),
-    emptied ?? removeStatement(statement),
+    emptied ?? removeWithNote(statement, NAMES_RENEWAL) ?? removeStatement(statement),
   ];
 }
 
