@@ -67,6 +67,9 @@ test('starts a Redis of its own, shows everything, and ends with a line for each
   expect(text).toMatch(/src\/before\/place-order\.ts:\d+:\d+ {2}error {2}lockproof\/require-unique-token/);
   expect(text).toMatch(/A {2}DEL inventory:lock:10086 → 1 {3}src\/before\/place-order\.ts:\d+/);
   expect(text).not.toContain('\u001b[');
+  expect(text).toContain('┃ believes that it holds the lock');
+  // B's token has one spelling, in its SET and in the key.
+  expect(text).toMatch(/B {2}SET inventory:lock:10086 (#\w+) .*\n.* GET inventory:lock:10086 → \1\n/);
   // A token of the runtime, which must not be shown.
   expect(text).not.toMatch(/[\w-]{22}~/);
 });

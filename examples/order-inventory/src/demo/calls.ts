@@ -12,8 +12,10 @@ export interface Call {
   readonly sentAt: number;
 }
 
+type ShowValue = (value: string) => string | null;
+
 /** After NOSCRIPT a script is resent as text, and keeps the source line of its first attempt. */
-export function callsOf(exchanges: readonly Exchange[]): Call[] {
+export function callsOf(exchanges: readonly Exchange[], showValue: ShowValue): Call[] {
   const refused = new Map<string, SourceLine | null>();
   return exchanges.flatMap(({ who, reply, sentAt, ...exchange }) => {
     const from = exchange.from ?? refused.get(who) ?? null;
@@ -22,11 +24,12 @@ export function callsOf(exchanges: readonly Exchange[]): Call[] {
       refused.set(who, from);
       return [];
     }
-    return [{ who, text: textOf(exchange), reply, from, sentAt }];
+    return [{ who, text: textOf(exchange, showValue), reply, from, sentAt }];
   });
 }
 
-function textOf({ command, args }: Pick<Exchange, 'command' | 'args'>): string {
+function textOf({ command, args }: Pick<Exchange, 'command' | 'args'>, showValue: ShowValue): string {
+  if (command === 'SET') return [command, args[0], showValue(args[1] ?? ''), ...args.slice(2)].join(' ');
   if (command !== 'EVALSHA' && command !== 'EVAL') return [command, ...args].join(' ');
   // The runtime's scripts: the key and its companions, then the token.
   const [script = '', keys = '', key = '', ...given] = args;

@@ -3,7 +3,7 @@ import { openDatabase } from '../database/database.js';
 import { openRedis, type DemoRedis } from './demo-redis.js';
 import { factsOf, verdictOf, type Facts } from './facts.js';
 import { lint, type Finding } from './lint.js';
-import { findingText, raceText, slowPaymentText, stockText, title } from './print.js';
+import { findingText, LEGEND, raceText, slowPaymentText, stockText, title } from './print.js';
 import { race, type Version } from './race.js';
 import { paySlowly, type SlowPayment } from './slow-payment.js';
 
@@ -61,6 +61,7 @@ async function runRaces(
   const db = await openDatabase(databaseUrl);
   try {
     say(title(`The race, on ${redis.where}, keys below ${redis.prefix}`));
+    say(LEGEND);
     const run = async (version: Version): Promise<Facts> => {
       const observed = await race(version, redis, db);
       const facts = factsOf(observed);

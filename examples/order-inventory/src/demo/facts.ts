@@ -24,7 +24,7 @@ export interface Facts {
 }
 
 export function factsOf({ version, report, exchanges, losses, outcomes, stock }: Race): Facts {
-  const calls = callsOf(exchanges);
+  const calls = callsOf(exchanges, (value) => valueText(version, value));
   const releaseAt = report.steps.findIndex(({ step }) => step.who === 'A' && step.what === 'release');
   const check = report.steps[releaseAt + 1];
   const bCame = calls.findIndex(({ who }) => who === 'B');

@@ -14,6 +14,12 @@ export function findingText({ file, line, column, severity, message, rule }: Fin
   return `  ${place}  ${level}  ${rule ?? 'does not parse'}\n    ${message}`;
 }
 
+export const LEGEND = [
+  '  ● sends a command   ┃ believes that it holds the lock   ░ works past the TTL   ! the lock is broken',
+  '  The column Redis shows whose value the key has, and #… stands for a token.',
+  '',
+].join('\n');
+
 /** The race as a small timeline: the user's key, the commands with their replies, the lines that sent them. */
 export function raceText(report: TimelineReport, facts: Facts): string {
   const note = (step: ObservedStep): string | null => noteOf(step, facts);
