@@ -58,7 +58,7 @@ export function pairGroups(
   for (const group of groups) {
     const { pattern, acts } = group;
     const acquires = acts.some(isAcquire);
-    const isWhole = acquires && !acts.every(isAcquire);
+    const isWhole = acquires && acts.some(({ role }) => role === 'release');
     // A request that only rolls its hold back is half a lock, too. The release of a whole lock is not the other half.
     if (pattern === null || (isWhole && acts[0]?.keptAs !== 'hold')) continue;
     const candidates = candidatesFor(pattern, group).filter(

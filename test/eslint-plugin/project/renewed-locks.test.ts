@@ -36,6 +36,39 @@ export async function ship(id, crates) {
       ship('await finish(key, token);'),
       /^pass; releases assumes callerReleases/,
     ],
+    'may be released by another file': [
+      {
+        ...ship('await db.crates.update({ id, token });'),
+        'arrive.js': `${START}
+export async function arrive(id, token) {
+  if (!(await redis.eval(UNLOCK, 1, 'dock:lock:' + id, token))) console.warn('lost');
+}`,
+      },
+      /^pass(?!.*leftToExpire)/,
+    ],
+  });
+});
+
+describe('a leader that renews in one file', () => {
+  const files: Files = {
+    'me.js': "export const KEY = 'dock:leader';\nexport const ME = crypto.randomUUID();",
+    'lead.js': `${HEAD}import { KEY, ME } from './me.js';
+export function start() {
+  setInterval(async () => {
+    if ((await redis.set(KEY, ME, 'PX', 8000, 'NX')) || (await redis.eval(RENEW, 1, KEY, ME))) await schedule();
+  }, 2000);
+}`,
+  };
+  const resign = (release: string): Files => ({
+    ...files,
+    'resign.js': `${START}import { KEY, ME } from './me.js';\nexport async function resign() { ${release} }`,
+  });
+  judgeEach({
+    'leaves its key to expire': [files, /^pass; releases assumes leftToExpire/],
+    'passes if it resigns in another': [
+      resign("if (!(await redis.eval(UNLOCK, 1, KEY, ME))) console.info('no leader');"),
+      /^pass(?!.*leftToExpire)/,
+    ],
   });
 });
 
