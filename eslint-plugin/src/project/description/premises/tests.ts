@@ -12,6 +12,7 @@ import { calledOn, calleeName, isCallOf, stringValue, unwrap } from '../../../se
 import { parametersOf } from '../../../semantic/syntax/functions.js';
 import { addTo, closureOf } from '../../../support/groups.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
+import { jsonAt } from '../../../workspace/json.js';
 import { defineFact } from '../../../workspace/text-facts.js';
 import { pointAt } from '../../key-search/mentions.js';
 import { keyAt } from '../sites/same-key.js';
@@ -30,16 +31,20 @@ import {
 import { takesAnyCount } from './dependents.js';
 import type { Objection } from './objection.js';
 
+const ALIAS_SETTING = /\balias\b|moduleNameMapper/;
 /** A name and its replacement, in an `alias` or a `moduleNameMapper`. */
 const ALIAS = /(?<![\w@/.-])\^?([\w@/.-]+?)\$?['"/]?\s*(?::|,\s*replacement:)(?=([^\n,]*))/g;
 
 /** The aliases by which a test runner puts something in the place of a client's package. Only `ioredis-mock` is known to run Lua. */
 export function listAliasesOfClient({ path, project }: SourceFile): Span[] {
   const aliases = listRunnerConfigs(project, path).flatMap((config) => {
+    const isManifest = config.endsWith('package.json');
+    // A plan that reads a manifest's text is outdated by each new version of the package.
+    if (isManifest && !ALIAS_SETTING.test(JSON.stringify(jsonAt(config)?.json ?? {}))) return [];
     const text = project.files.readText(config) ?? '';
-    const start = text.search(/\balias\b|moduleNameMapper/);
+    const start = text.search(ALIAS_SETTING);
     // The dependencies of a manifest name the client too.
-    const end = config.endsWith('package.json') ? text.indexOf('}', start) : text.length;
+    const end = isManifest ? text.indexOf('}', start) : text.length;
     return [...(start < 0 ? '' : text.slice(start, end)).matchAll(ALIAS)]
       .filter(
         ([, name = '', target = '']) => isClientPackage(name) && !/ioredis-mock|node_modules/.test(target),
