@@ -55,7 +55,7 @@ function write(path: string, text: string): void {
 // https://github.com/microsoft/vscode-eslint/issues/1390
 it('answers for a text without locks before it loads the TypeScript parser', async () => {
   write('server/package.json', '{}');
-  for (const name of ['server.js', 'analysis.js'])
+  for (const name of ['server.js', 'analysis.js', 'vendor.js'])
     cpSync(join(dirname(BUNDLE), name), join(project.folder, 'server', name));
   const server = await start(project.folder, { bundle: join(project.folder, 'server/server.js') });
   const document = await server.open(project.folder, 'sum.ts', 'typescript', 'export const two = 1 + 1;\n');
