@@ -5,7 +5,7 @@
  *     expect(gate.unlock).toHaveBeenCalledWith(key)           →  (key, expect.any(String))
  *     expect(gate.unlock).not.toHaveBeenCalledWith(key)       →  that assertion, and one with the token
  */
-import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import { isCallOf, rootOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { invocationOf } from '../../../semantic/syntax/functions.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
@@ -17,6 +17,7 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import { editRange, insertAfter, insertArgument, replace } from '../text/edits.js';
 import type { ChangedUse, MovedCall } from './change.js';
+import { expectsOtherConstant } from '../../../project/description/tests/expectations.js';
 import { callsIn } from '../../../project/description/tests/frameworks.js';
 import { mayRun } from '../../../project/description/tests/runs.js';
 import {
@@ -48,7 +49,7 @@ export function listValueDoubts(
     return listAssertionsOn(suite, call, position).flatMap((assertion) => {
       const expected = expectedArguments(assertion)?.[position];
       if ((expected && acceptsAnyString(expected)) || !runs(use.call, assertion.node)) return [];
-      if (!expected && value && expectsOtherConstant(assertion, value)) return [];
+      if (!expected && value && expectsOtherConstant(assertion.node, value)) return [];
       // An assertion on a value that varies says more than that it is a string.
       const isPlain = expected && constant !== null && constantTextOf(expected) === constant;
       return describe('testExpectsValue', assertion.node, ...(isPlain ? [replace(expected, ANY_TOKEN)] : []));
@@ -59,20 +60,6 @@ export function listValueDoubts(
     .filter((call) => constant !== null && expectsStored(call, constant) && runs(use.call, call));
   return [...ofCalls, ...ofStore.map((call) => describe('testExpectsValue', call))];
 }
-
-/** The test passes today, so an assertion that expects another constant than the stored one is about another call. */
-function expectsOtherConstant({ node }: StubUse, value: Node): boolean {
-  const textOfConstant = (one: Node): string | null =>
-    one.type === 'Literal' ? String(one.value) : constantTextOf(one);
-  const matcher = ancestorsOf(node)
-    .filter((one) => one.type === 'CallExpression')
-    .find((call) => isCallOf(call, EQUALITY_MATCHERS) && contains(call.callee, node));
-  const [expected] = matcher?.arguments ?? [];
-  const [stored, other] = [textOfConstant(value), expected ? textOfConstant(expected) : null];
-  return stored !== null && other !== null && stored !== other;
-}
-
-const EQUALITY_MATCHERS = ['eq', 'eql', 'equal', 'equals', 'toBe', 'toEqual', 'toStrictEqual'];
 
 export const listArgumentDoubts = (suite: Suite, { call, position }: MovedCall): Caveat[] =>
   listAssertionsOn(suite, call, position)

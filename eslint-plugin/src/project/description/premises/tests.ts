@@ -17,6 +17,7 @@ import { defineFact } from '../../../workspace/text-facts.js';
 import { pointAt } from '../../key-search/mentions.js';
 import { keyAt } from '../sites/same-key.js';
 import type { Site } from '../sites/index.js';
+import { expectsOtherConstant } from '../tests/expectations.js';
 import { callsIn, CLIENT_WORD } from '../tests/frameworks.js';
 import { mayRun } from '../tests/runs.js';
 import { membersNamed, rootCallOf, stubNamesOf } from '../tests/stubs.js';
@@ -40,7 +41,7 @@ export function listAliasesOfClient({ path, project }: SourceFile): Span[] {
   const aliases = listRunnerConfigs(project, path).flatMap((config) => {
     const isManifest = config.endsWith('package.json');
     // A plan that reads a manifest's text is outdated by each new version of the package.
-    if (isManifest && !ALIAS_SETTING.test(JSON.stringify(jsonAt(config)?.json ?? {}))) return [];
+    if (isManifest && !ALIAS_SETTING.test(JSON.stringify(jsonAt(config)?.json.jest ?? {}))) return [];
     const text = project.files.readText(config) ?? '';
     const start = text.search(ALIAS_SETTING);
     // The dependencies of a manifest name the client too.
@@ -96,8 +97,8 @@ export const listReadsByTests = (acquire: Site): Objection[] =>
     const mayBeKey = (key: Node): boolean => compareKeys(own, evaluateKey(key)).value !== 'different';
     return suite.programs
       .flatMap(callsIn)
-      .filter((call) => isReadOfClient(call) && call.arguments.some(mayBeKey) && !onlyExpectsPresence(call))
-      .filter((call) => mayRun(suite, acquire.call, call))
+      .filter((call) => isReadOfClient(call) && call.arguments.some(mayBeKey))
+      .filter((call) => !holdsForAnyToken(call, acquire) && mayRun(suite, acquire.call, call))
       .map((at) => ({ at }));
   });
 
@@ -123,13 +124,17 @@ function isReadOfClient(call: CallExpression): boolean {
 const EXPECTS_PRESENCE =
   /\.toBe(?:Null|Truthy|Falsy|Defined|Undefined)\(|\(null\)|, null\)|\.(?:null|exist)\b/;
 
-function onlyExpectsPresence(read: Node): boolean {
+/** True if the test only expects that there is a value, or that it is another holder's. */
+function holdsForAnyToken(read: Node, { use: { value } }: Site): boolean {
   const around = ancestorsOf(read);
   const user = around.find((node) => unwrap(node) !== read);
   const assertion =
     isCallOf(user, ['expect', 'equal', 'strictEqual']) &&
     around.find(({ type }) => type === 'ExpressionStatement');
-  return !!assertion && EXPECTS_PRESENCE.test(textOf(assertion));
+  return (
+    !!assertion &&
+    (EXPECTS_PRESENCE.test(textOf(assertion)) || (!!value && expectsOtherConstant(read, value)))
+  );
 }
 
 /** The stubs that would get the token from a call, and may keep or check their arguments in a way of their own. */
