@@ -140,6 +140,10 @@ export const CHANGES = {
     en: 'A holder that acquires again no longer renews the lock',
     zh: '持有者再次加锁时不再续期',
   },
+  standInMayIgnoreNx: {
+    en: 'The client may also be this stand-in, whose `set` has to obey NX and the TTL',
+    zh: '客户端也可能是这个替代对象，它的 `set` 必须遵守 NX 和 TTL',
+  },
   stopsRenewal: { en: 'The timer now stops at the release', zh: '释放锁时会停止定时器' },
   suggestOnly: {
     en: 'The `fixes` setting asks for a review of every fix',

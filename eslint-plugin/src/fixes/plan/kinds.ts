@@ -101,7 +101,7 @@ const never = (change: Change): Row<Objection>['premises'] => ({
 
 const CLIENT = {
   'The client is traced or inferred.': [
-    noted('customSetting', 'stubClient', 'unknownClient', 'unknownSpelling'),
+    noted('customSetting', 'standInMayIgnoreNx', 'stubClient', 'unknownClient', 'unknownSpelling'),
     ofTests(doubt('testAliasesClient', (_: unknown, { file }) => listAliasesOfClient(file))),
   ],
 };

@@ -80,6 +80,12 @@ export function identifyClient(command: RedisCommand): IdentifiedClient {
   return client.settings[0] ? decline('customClient', client.settings[0]) : client;
 }
 
+/** For a new SET NX on a client that is in doubt. A `set` that ignores the option would refuse nobody. */
+export function doubtAboutNx({ call }: RedisCommand): Caveat {
+  const [standIn] = targetsOf(call).functions;
+  return standIn ? caveatAt('standInMayIgnoreNx', standIn) : caveatAt('unknownSpelling', call);
+}
+
 /** Where the version of node-redis is unknown, a callback shows that it is an old one. */
 export const hasPromises = (call: Node, library: ClientLibrary | null, isNodeStyle = false): boolean =>
   returnsPromises(library, installedMajor(fileOf(call).path, 'redis') ?? (isNodeStyle ? 0 : null));

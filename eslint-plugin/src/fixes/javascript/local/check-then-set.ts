@@ -28,8 +28,8 @@ import {
 import { commandAt, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import { caveatAt, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { hasSpread, identifyClient } from '../command/client.js';
+import { caveatAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { doubtAboutNx, hasSpread, identifyClient } from '../command/client.js';
 import { namesDeclaredBy } from '../ordering/work.js';
 import { lines, operandText, prepend, removeStatement, replace, writeCall } from '../text/edits.js';
 import { Names } from '../text/names.js';
@@ -78,10 +78,7 @@ export function mergeCheckIntoSet(
   const differs = leavesHandler || mayThrow || dropsHelper || between.some(readsSharedState);
   return {
     title: 'addNx',
-    caveats: [
-      ...(differs ? [caveatAt('behaviour', call)] : []),
-      ...(acquire.isGuessed ? [caveatAt('unknownSpelling', call)] : []),
-    ],
+    caveats: [...(differs ? [caveatAt('behaviour', call)] : []), ...acquire.doubts],
     edits: names.finish(
       tag('mergeAcquire', [
         ...acquire.edits,
@@ -98,14 +95,14 @@ interface Acquire {
   readonly edits: readonly DraftEdit[];
   /** True if a function of the project sends the SET. */
   readonly isWrapped: boolean;
-  /** True if the client, and so its spelling of NX, is not known for certain. */
-  readonly isGuessed: boolean;
+  /** Why the client may ignore NX. */
+  readonly doubts: readonly Caveat[];
 }
 
 /** Uses the project's own method for SET NX, or else a copy of the wrapper, or else the client. */
 function writeAcquire(call: CallExpression, written: RedisCommand | null, names: Names): Acquire | null {
   const own = writeCallOfNxMethod(call);
-  if (own) return { code: own, edits: [], isWrapped: true, isGuessed: false };
+  if (own) return { code: own, edits: [], isWrapped: true, doubts: [] };
   const wrapper = matchSetWrapper(call);
   const command = wrapper?.command ?? written;
   if (!command) return null;
@@ -120,7 +117,7 @@ function writeAcquire(call: CallExpression, written: RedisCommand | null, names:
   return {
     ...(wrapper ? writeSetIfAbsent(wrapper, call, set, names) : { code: set, edits: [] }),
     isWrapped: !!wrapper,
-    isGuessed: certainty !== 'traced',
+    doubts: certainty === 'traced' ? [] : [doubtAboutNx(command)],
   };
 }
 

@@ -25,7 +25,7 @@ import { mayHaveType } from '../../../semantic/types/infer.js';
 import { bindingOf, isReassigned, variablesIn } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { decline, doubtsAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
+import { doubtAboutNx, identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
 import { unitOfExpire } from '../command/operands.js';
 import { listTriesAround } from '../../../project/description/errors.js';
 import { dropComments, removeWithNote } from '../text/comments.js';
@@ -140,7 +140,7 @@ function setWithTtl(
   const spelling = spellingOf(library ?? (calleeName(call) === 'setNX' ? 'node-redis' : 'ioredis'));
   if (!receiver || !value || !spelling || isOptionalChain(call)) return null;
   const written = writeLockOptions(call, spelling, unit, ttl);
-  const caveats: Caveat[] = certainty === 'guessed' ? [{ change: 'unknownClient' }] : [];
+  const caveats = certainty === 'guessed' ? [doubtAboutNx(command)] : [];
   const [, , only, another] = call.arguments;
   if (op === 'set')
     return options.spelling === spelling && options.nx && !options.get && !options.hidden && only && !another
