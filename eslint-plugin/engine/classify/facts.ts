@@ -19,7 +19,7 @@ export interface Facts extends KeyOnPath {
   readonly deletes: boolean;
   /** Another path or file has confirmed a lock with this key. */
   readonly isKnownLock: boolean;
-  /** No path of the file has paired this acquire with a change of its key. */
+  /** No path of the file has paired this acquire with a change of its key, or was cut before it could. */
   readonly isAlone: boolean;
   readonly names: NameFacts;
   readonly contended: ContendedRun;

@@ -57,11 +57,12 @@ export function classifyKeys(
       .map((keyState) => keyOnPath(trace, keyState, traces))
       .filter((key) => !isOtherWriteOfScript(key));
   const keys = traces.flatMap(keysOn);
+  const pairs = [...paths.pairs()];
   const paired = classifyPaired(
     [
       ...keys,
       ...keys.flatMap(failurePaths).flatMap(keysOn),
-      ...[...paths.pairs()].flatMap(keysOn).filter((key) => !isOfCache(key, [key]) && !isOfRepeatedCall(key)),
+      ...pairs.flatMap(keysOn).filter((key) => !isOfCache(key, [key]) && !isOfRepeatedCall(key)),
     ],
     assumedLocks,
   );
@@ -69,7 +70,7 @@ export function classifyKeys(
   return [
     ...paired,
     ...releaseOnly,
-    ...classifyAcquireOnly(context, keys, paired, confirmedPatterns(releaseOnly)),
+    ...classifyAcquireOnly(context, keys, paired, confirmedPatterns(releaseOnly), [...traces, ...pairs]),
   ];
 }
 
@@ -191,7 +192,13 @@ function classifyAcquireOnly(
   keys: readonly KeyOnPath[],
   paired: readonly ClassifiedKey[],
   releasedApart: ReadonlySet<string>,
+  runs: readonly Trace[],
 ): ClassifiedKey[] {
+  // A run that was cut after an acquire may have been on its way to the release.
+  const held = [
+    ...paired.map(({ keyState }) => keyState),
+    ...runs.flatMap(({ run, server }) => (run.isTruncated ? server.acquired : [])),
+  ];
   const covered = sitesOf(paired.filter(isLock), ({ site }) => site);
   const results = new Map<string, ClassifiedKey>();
   for (const key of keys) {
@@ -203,7 +210,7 @@ function classifyAcquireOnly(
       (releasedApart.has(pattern) && isHold(key.keyState)) ||
       fileWithPattern(context.crossFile?.released, pattern) !== null ||
       !!context.isConfirmedByCaller?.(acquire.site);
-    const isAlone = paired.every(({ keyState }) => keyState.acquire.site !== acquire.site);
+    const isAlone = held.every((other) => other.acquire.site !== acquire.site);
     results.set(id, classifyKey(key, isReleasedElsewhere, isAlone));
   }
   const confirmed = confirmedPatterns([...paired, ...results.values()]);
