@@ -9,6 +9,7 @@ import { comparesToken, creationKind } from '../explore/commands.js';
 import { dependsOnReply, guardsCommand, readsValue } from '../explore/control-dependence.js';
 import { isCalledLockKey, wordsOf } from '../explore/names.js';
 import { typeNameIn } from '../explore/prescan/type-names.js';
+import { settledResult } from '../explore/reply-flow.js';
 import { roleOf } from '../explore/roles.js';
 import { blameSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
@@ -66,7 +67,7 @@ export function isLoneRelease({ baselineTrace, keyState, uses }: HeldKey, acquir
     const names = listNames(own, compared);
     if ([...names, wordsOf({ key: keyState.key })].some(isMarkerWord)) return false;
     if (isCompareAndDelete(use) && onlyDeletes(command, keyState) && hasReply(command))
-      return !acquiresKey || isResultDiscarded(site);
+      return !acquiresKey || isResultDiscarded(site) || isDroppedByCaller(command);
     return (
       (isNamedAsLock(command, keyState.key, names) || comparesOwner(compared, own, baselineTrace)) &&
       !(own && contains(program, site) && usageOf?.(own).isRunElsewhere)
@@ -80,6 +81,15 @@ const onlyDeletes = (command: Command, held: KeyState): boolean =>
 
 /** A script that tells its caller nothing may as well close a job that has not been rescheduled meanwhile. */
 const hasReply = ({ reply }: Command): boolean => !!reply && !isNullish(reply);
+
+/** True if functions only return the reply, up to a call whose result is discarded. */
+function isDroppedByCaller({ activation, reply }: Command): boolean {
+  for (let call = activation; call.site && call.caller; call = call.caller) {
+    if (settledResult(call) !== reply) return false;
+    if (isResultDiscarded(call.site)) return true;
+  }
+  return false;
+}
 
 interface Compared {
   readonly value: Value;
