@@ -9,6 +9,7 @@ import { traceValue, type Flow } from '../../semantic/flow/trace.js';
 import { bindingOf, isAppendedTo } from '../../semantic/syntax/variables.js';
 import type { Node, Span } from '../../support/types.js';
 import { isWrapper } from './keys.js';
+import { listPatterns } from './spellings.js';
 
 export interface KeySink extends Flow {
   /** False for a bare id or word, which the program may also use for other things than the lock. */
@@ -56,9 +57,14 @@ export function traceKey(
   const isKey = (pattern: string): boolean =>
     patterns.some((own) => isSpellingOf(own, pattern) && (!addsSuffix(own, pattern) || isPassed(pattern))) ||
     (/\w\W\w/.test(pattern) && patterns.includes(`${pattern}*`));
+  // The call of a builder with several results has no one pattern, but one of them may be the key.
+  const findBuiltKey = ({ node, stack }: Flow): string | undefined =>
+    (node.type === 'CallExpression' ? listPatterns(node, stack) : []).find(
+      (built) => isDistinctive(built) && patterns.includes(built),
+    );
   const ends = traceValue(starts, follows, endsInRawCommand).map((flow) => {
     const own = patternAt(flow);
-    const pattern = own === '*' ? patternAt(flow.source) : own;
+    const pattern = own === '*' ? (findBuiltKey(flow) ?? patternAt(flow.source)) : own;
     // A constant such as `cabin_no` fits the key `cabin*` by chance, unless a command gets it.
     const fitsByChance =
       !pattern.includes('*') &&

@@ -74,10 +74,14 @@ export function listPatterns(key: Node, stack: CallStack = []): string[] {
 function expandChoices(parts: readonly Part[], stack: CallStack, depth = 0): Part[][] {
   const index = parts.findIndex((part) => 'hole' in part && listChoices(part.node).length > 0);
   const hole = depth < MAX_CHOICE_DEPTH ? parts[index] : undefined;
-  return (hole ? listChoices(hole.node) : []).flatMap((choice) => {
-    const chosen = parts.toSpliced(index, 1, ...evaluateString(choice, stack));
-    return [chosen, ...expandChoices(chosen, stack, depth + 1)];
-  });
+  // A builder's results are read both for any call and with the arguments of this one.
+  const stacks = hole?.node.type === 'CallExpression' ? [stack, [hole.node, ...stack]] : [stack];
+  return (hole ? listChoices(hole.node) : []).flatMap((choice) =>
+    stacks.flatMap((calls) => {
+      const chosen = parts.toSpliced(index, 1, ...evaluateString(choice, calls));
+      return [chosen, ...expandChoices(chosen, stack, depth + 1)];
+    }),
+  );
 }
 
 function listChoices(node: Node): readonly Node[] {

@@ -11,10 +11,12 @@ import { listEffects } from '../../../semantic/effects/index.js';
 import { findStringArgument, isSkipped } from '../../../semantic/flow/string-argument.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { referencesTo } from '../../../semantic/resolution/references.js';
 import { targetsOf } from '../../../semantic/resolution/targets.js';
 import {
   commandAt,
   commandsIn,
+  fileOf,
   isTypeScript,
   nodesIn,
   nodesOfType,
@@ -199,10 +201,20 @@ export function listImplementers(gaining: readonly Node[]): Objection[] {
     return (rarest ? searchPrograms(type, rarest) : [])
       .filter(isTypeScript)
       .flatMap(nodesIn)
-      .filter((node) => (isClass(node) || node.type === 'ObjectExpression') && hasAll(node))
+      .filter((node) => isClass(node) || node.type === 'ObjectExpression')
+      .flatMap((node) => [node, ...listSpreading(node, rarest)])
+      .filter(hasAll)
       .map((at) => ({ at, name: nameOfType(type) }));
   });
 }
+
+/** The literals of other files that get a member by spreading this one, and so need not spell its name. */
+const listSpreading = (literal: Node, name: string | undefined): Node[] =>
+  literal.type === 'ObjectExpression' && literal.properties.some((member) => propertyName(member) === name)
+    ? referencesTo(literal).flatMap(({ parent }) =>
+        parent?.type === 'SpreadElement' && fileOf(parent) !== fileOf(literal) ? parent.parent : [],
+      )
+    : [];
 
 function listMembers(type: Node): readonly Node[] {
   if (isClass(type)) return type.body.body;

@@ -240,10 +240,11 @@ export function constantReplyOf(stub: Node): unknown {
   return hasEffects ? null : result && constantReplyOf(result);
 }
 
-/** True in `['get', 'del']` and `stubs('get', 'del')`, from which a test may build its double. */
+/** True in `['get', 'del']`, `stubs('get', 'del')` and `const DEL = 'del'`, from which a test may build its double. */
 export const isListedName = ({ type, parent }: Node): boolean =>
   type === 'Literal' &&
   (parent.type === 'ArrayExpression' ||
+    parent.type === 'VariableDeclarator' ||
     (parent.type === 'CallExpression' &&
       parent.arguments.length > 1 &&
-      parent.arguments.every((one) => one.type === 'Literal')));
+      parent.arguments.every((one) => one.type === 'Literal' || constantTextOf(one) !== null)));
