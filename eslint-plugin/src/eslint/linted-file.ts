@@ -1,5 +1,5 @@
 /** ESLint's view of the project model: the linted text is an open buffer, and all linted files share their analyses. */
-import { isAbsolute } from 'node:path';
+import { extname, isAbsolute } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
 import type { Rule } from 'eslint';
 import { mayUseRecordedHelper } from '../api/baseline/configured.js';
@@ -89,6 +89,8 @@ const reached = new Set<string>();
 
 /** When `eslint --fix` will fix another file. Any other host is taken to come to it in a later run. */
 export const whenFixed: NonNullable<FixRequest['whenFixed']> = (path) => {
+  // ESLint finds its files by their extensions, and so misses a script such as `bin/backup`.
+  if (!extname(path)) return 'never';
   const isInRun = writesFixes() ? isNamed(path) : null;
   if (isInRun === false) return 'never';
   return isInRun && !reached.has(path) ? 'inThisRun' : 'inNextRun';

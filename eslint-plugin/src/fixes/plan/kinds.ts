@@ -181,7 +181,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
         ),
       ],
       'It has no caller or declaration that the fix leaves alone.': [
-        noted('extraArguments', 'newSignature', 'testsSignature'),
+        noted('extraArguments', 'newSignature', 'otherRequest', 'testsSignature'),
         ofTests(doubt('testExpectsArguments', ({ sites }) => sites.flatMap(listRecordingStubs))),
       ],
     },

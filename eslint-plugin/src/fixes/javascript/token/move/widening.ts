@@ -1,7 +1,7 @@
 /** Finds where a helper can take a token without any effect on the callers that pass none. */
 import { propertyName } from 'lockproof-engine/syntax';
 import { familyOf, rivalsOf, type Search } from '../../../../project/description/sites/callers.js';
-import { withCallers, type Site } from '../../../../project/description/sites/index.js';
+import { isAcquire, withCallers, type Site } from '../../../../project/description/sites/index.js';
 import { helperAround, isRecursive } from '../../../../project/description/sites/requests.js';
 import { calledOn, calleeName, isCallOf, unwrap } from '../../../../semantic/syntax/ast.js';
 import { listSignatures, ownerOf, type Signature } from '../../../../semantic/types/contracts.js';
@@ -20,7 +20,7 @@ import { findForwardedInput } from '../../../../semantic/redis/optional-token.js
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf, findCallers, type Callers } from '../../../../semantic/resolution/references.js';
 import { testsPresence } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, projectOf } from '../../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, projectOf, textOf } from '../../../../semantic/sources.js';
 import { listMixedOverrides, targetsOf } from '../../../../semantic/resolution/targets.js';
 import { annotationOf, namedType } from '../../../../semantic/types/type-annotations.js';
 import { acceptsString } from '../../../../semantic/types/infer.js';
@@ -99,7 +99,14 @@ export function matchWidening(
     signatures: isTypeScript(fn) ? narrow : [],
     options,
     callbacks,
-    doubts: [...unseen, long, repeated].flatMap((node) => (node ? caveatAt('extraArguments', node) : [])),
+    doubts: [
+      ...[...unseen, long, repeated].flatMap((node) => (node ? caveatAt('extraArguments', node) : [])),
+      // A callback that acquires gets no token, and so stays behind.
+      ...(isAcquire(site) ? callbacks : []).map((node) => ({
+        ...caveatAt('otherRequest', node),
+        name: textOf(node.parent ?? node),
+      })),
+    ],
   };
 }
 
