@@ -74,8 +74,9 @@ export function mismatchOf(filename: string, command: RedisCommand, locks: Locks
   const isAcquire = locks.commands.some(
     ({ command: sent, effect }) => sent.site === call && effect.kind === 'acquire',
   );
-  if (!options.nx && !(isAcquire && options.spelling === 'positional')) return null;
-  const { spelling } = options;
+  const hasUnreadWords = isAcquire && options.spelling === 'none' && call.arguments.length > 3;
+  const spelling = hasUnreadWords ? 'positional' : options.spelling;
+  if (!options.nx && !(isAcquire && spelling === 'positional')) return null;
   // A raw command has the same form in every client.
   const callee = unwrap(call.callee);
   if (callee.type !== 'MemberExpression' || callee.computed || !/^set$/i.test(calleeName(call) ?? ''))
