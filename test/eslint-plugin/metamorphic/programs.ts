@@ -21,8 +21,8 @@ function readPrograms(name: string): Program[] {
   return Array.from(text.matchAll(/^\/{4} (.*)\n((?:(?!\/{4} ).*\n)*)/gm), ([, title = '', code = '']) => ({
     name: `${name}: ${title}`,
     files: { [main]: code },
-    // In a module that only releases, this name is the evidence that the key is a lock.
-    keepNames: ['lockKey'],
+    // Only these names tell that a lone release is a lock's, and that a callback is a logger.
+    keepNames: ['lockKey', 'log'],
   }));
 }
 
