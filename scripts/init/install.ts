@@ -12,7 +12,7 @@ import { version } from '../../runtime/src/cli/installation.js';
 import { isPublished, listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.js';
 import { findRepository } from '../../runtime/src/cli/paths.js';
 import { PLUGIN } from '../../runtime/src/cli/plugin.js';
-import { installingAll, listManagerFiles } from '../../runtime/src/cli/project.js';
+import { installingAll, listManagerFiles, managerOf } from '../../runtime/src/cli/project.js';
 import { replaceFile } from '../../runtime/src/cli/replace-files.js';
 import { listManifestsBelow, planManifests, type Tarballs, type Target } from './manifests.js';
 import type { Texts } from './texts.js';
@@ -75,10 +75,8 @@ function rememberPackages({ manifest, root, workspace }: Target, options: Option
   const removeCreated = (): void => {
     for (const path of absent) rmSync(path, { recursive: true, force: true });
   };
-  const ours = [
-    join(root, '.pnp.cjs'),
-    ...modules.flatMap((folder) => [join(folder, RUNTIME), join(folder, PLUGIN)]),
-  ];
+  const installed = modules.flatMap((folder) => [join(folder, RUNTIME), join(folder, PLUGIN)]);
+  const ours = [join(root, '.pnp.cjs'), ...installed];
   const readTimes = (): string =>
     ours.map((path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs).join();
   const before = readTimes();
@@ -89,6 +87,9 @@ function rememberPackages({ manifest, root, workspace }: Target, options: Option
     const restored = [...workspace, ...listManagerFiles(manifest)]
       .filter(existsSync)
       .map((path) => ({ path, content: readFileSync(path) }));
+    // Once a package's folder has changed, npm tells two builds apart only by their versions.
+    if (managerOf(root) === 'npm')
+      for (const path of installed) rmSync(path, { recursive: true, force: true });
     const command = installingAll(root);
     options.onLine(command);
     if (!(await runCommand(command, { ...options, cwd: root })))
