@@ -82,9 +82,7 @@ export async function* applyFixes(
     }
     if (!hasSkipped) settled.add(file);
   }
-  // A fix may give way to an earlier one, so the order must not be the caller's.
-  const sorted = files.toSorted((a, b) => Number(a.path > b.path) - Number(a.path < b.path));
-  while (settled.size < files.length) for (const file of sorted) if (!settled.has(file)) yield* fixFile(file);
+  while (settled.size < files.length) for (const file of files) if (!settled.has(file)) yield* fixFile(file);
 }
 
 /** Follows an applied fix with those of the other requests on its key, in whichever files they are. */

@@ -210,7 +210,9 @@ export class Project {
     { choose, ...options }: VisitOptions & EditOptions & { readonly choose: ChooseFix },
   ): Promise<AppliedRewrite[]> {
     const dependentsOf = (paths: readonly string[]): Promise<string[]> => this.dependentsOf(paths, options);
-    return this.safeFixes.apply({ ...this.visit(files, options), dependentsOf }, files, choose);
+    // A fix may give way to an earlier one, so the order must not be the caller's.
+    const sorted = files.toSorted((a, b) => Number(a.path > b.path) - Number(a.path < b.path));
+    return this.safeFixes.apply({ ...this.visit(files, options), dependentsOf }, sorted, choose);
   }
 
   /** After `applyFixes`, joins the copies of a script that the fixes have written. Yields each change after it has been laid over its file. */
