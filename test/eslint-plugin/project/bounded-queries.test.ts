@@ -28,7 +28,7 @@ async function countSteps(files: Files): Promise<number> {
 
 describe('the work grows at most quadratically', () => {
   // The small sizes fail first, before a search that has become exponential could hang the test.
-  const SIZES = [16, 64, 128];
+  const SIZES = [4, 16, 64, 128];
   const STEPS_PER_PAIR = 12;
   const choices = fc.array(fc.nat(), { minLength: 200, maxLength: 200 });
 
@@ -38,8 +38,8 @@ describe('the work grows at most quadratically', () => {
         let next = 0;
         return countSteps(make(size, (limit) => (numbers[next++ % numbers.length] ?? 0) % limit));
       };
-      // The smallest project may have no choice between values yet, and so lack the queries that any choice costs.
-      const fixedCost = Math.max(2 * (await measure(1)), await measure(4));
+      // A project of size 1 has no choice between values yet, and so lacks the queries that any choice costs.
+      const fixedCost = Math.max(2 * (await measure(1)), await measure(2));
       for (const size of SIZES)
         expect(await measure(size), `size ${size}`).toBeLessThan(fixedCost + STEPS_PER_PAIR * size ** 2);
     });
