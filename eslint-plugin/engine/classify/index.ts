@@ -70,7 +70,7 @@ export function classifyKeys(
   return [
     ...paired,
     ...releaseOnly,
-    ...classifyAcquireOnly(context, keys, paired, confirmedPatterns(releaseOnly), [...traces, ...pairs]),
+    ...classifyAcquireOnly(context, keys, paired, confirmedPatterns(releaseOnly), pairs),
   ];
 }
 
@@ -192,13 +192,8 @@ function classifyAcquireOnly(
   keys: readonly KeyOnPath[],
   paired: readonly ClassifiedKey[],
   releasedApart: ReadonlySet<string>,
-  runs: readonly Trace[],
+  pairs: readonly Trace[],
 ): ClassifiedKey[] {
-  // A run that was cut after an acquire may have been on its way to the release.
-  const held = [
-    ...paired.map(({ keyState }) => keyState),
-    ...runs.flatMap(({ run, server }) => (run.isTruncated ? server.acquired : [])),
-  ];
   const covered = sitesOf(paired.filter(isLock), ({ site }) => site);
   const results = new Map<string, ClassifiedKey>();
   for (const key of keys) {
@@ -210,8 +205,8 @@ function classifyAcquireOnly(
       (releasedApart.has(pattern) && isHold(key.keyState)) ||
       fileWithPattern(context.crossFile?.released, pattern) !== null ||
       !!context.isConfirmedByCaller?.(acquire.site);
-    const isAlone = held.every((other) => other.acquire.site !== acquire.site);
-    results.set(id, classifyKey(key, isReleasedElsewhere, isAlone));
+    const isAlone = paired.every(({ keyState }) => keyState.acquire.site !== acquire.site);
+    results.set(id, classifyKey({ ...key, pairs }, isReleasedElsewhere, isAlone));
   }
   const confirmed = confirmedPatterns([...paired, ...results.values()]);
   return [...results.values()].map((key) => {

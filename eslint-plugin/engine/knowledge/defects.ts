@@ -29,7 +29,11 @@ interface DefectSpec {
 /** Named as the messages of the rules are. */
 const DEFECTS = {
   abandonedWait: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
-  acquireWithoutToken: { refutes: 'sparesSuccessor', facts: ['valueKnown'], traits: ['token', 'followUp'] },
+  acquireWithoutToken: {
+    refutes: 'sparesSuccessor',
+    facts: ['valueKnown', 'runsEnded'],
+    traits: ['token', 'followUp'],
+  },
   blindDelete: { refutes: 'sparesSuccessor', facts: [], traits: ['ofCommand'] },
   blindRenew: { refutes: 'sparesSuccessor', facts: [], traits: ['ofCommand'] },
   businessValue: { refutes: 'sparesSuccessor', facts: ['valueKnown', 'isSection'], traits: ['token'] },

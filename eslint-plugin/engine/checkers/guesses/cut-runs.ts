@@ -15,16 +15,21 @@ export function findCut(absence: Absence, { usual, faulted, offence, lock }: Run
   const hasHappened = offence < countExactEvents(faulted);
   const compared = absence === 'difference' ? [faulted, usual] : [faulted];
   const cut = hasHappened ? undefined : compared.find(({ run }) => run.isTruncated);
-  if (!cut) return findCutAcquire(lock);
+  if (!cut) return isAcquireCutOff(lock) || isReleaseCutOff(lock) ? lock.keyState.acquire : undefined;
   const last = cut.events[countExactEvents(cut) - 1];
   return last ? locateEvent(last) : lock.keyState.acquire;
 }
 
 /** A release is judged without its acquire if that lies elsewhere. But the runs of this file may only have been cut before it. */
-function findCutAcquire({ keyState, traces }: KeyOnPath): Located | undefined {
-  const isCut =
-    isAcquiredElsewhere(keyState) &&
-    traces.some(({ run }) => run.isTruncated) &&
-    traces.every(({ server }) => server.acquired.length === 0);
-  return isCut ? keyState.acquire : undefined;
-}
+const isAcquireCutOff = ({ keyState, traces }: KeyOnPath): boolean =>
+  isAcquiredElsewhere(keyState) &&
+  traces.some(({ run }) => run.isTruncated) &&
+  traces.every(({ server }) => server.acquired.length === 0);
+
+/** Likewise, a run that was cut after an acquire may have been on its way to the release that no other run shows. */
+const isReleaseCutOff = ({ keyState: { acquire }, traces, pairs }: KeyOnPath): boolean =>
+  !!pairs &&
+  [...traces, ...pairs].some(
+    ({ run, server }) =>
+      run.isTruncated && server.acquired.some((held) => held.acquire.site === acquire.site),
+  );
