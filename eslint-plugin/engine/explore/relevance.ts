@@ -314,9 +314,12 @@ const isDistantSection = (fn: Node, module: Module, caller: Scope): boolean =>
   isForeignSection(fn, module) &&
   callStack(caller).some((call) => call.module !== module && isForeignSection(call.fn, call.module));
 
-/** True while an interval runs, for a function beside lock code that clears one, such as a helper's `stopRenewal`, or a closure over that. */
+/**
+ * True for a function beside lock code that clears an interval, such as a helper's `stopRenewal`, or a closure over that. It is also
+ * entered once a failed renewal has cleared its timer, or the unread call would pass for a reaction to the loss.
+ */
 const mayStopRenewal = (fn: Function, { lockFunctions }: Prescan): boolean =>
-  fn.scope.run.activeIntervals.size > 0 &&
+  fn.scope.run.hasStartedInterval &&
   lockFunctions.size > 0 &&
   [fn, ...listCaptured(fn)].some(
     (value) => value.kind === 'function' && identifiersIn(value.node).has('clearInterval'),

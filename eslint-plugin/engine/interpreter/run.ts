@@ -157,6 +157,8 @@ export class Run extends PathCondition {
   readonly openSpreads: Set<Node> = new Set<Node>();
   /** The `setInterval` calls whose timers have not been cleared. */
   readonly activeIntervals: Set<Node> = new Set<Node>();
+  /** Stays true after the timer has been cleared. */
+  hasStartedInterval = false;
   /** The cost of each function that is unrelated to Redis. */
   readonly callCosts: Map<Node, CallCost> = new Map<Node, CallCost>();
   /** Why the run ended early; null if it finished. */

@@ -239,7 +239,10 @@ export class Platform {
     const cancel = isEarly
       ? run.scheduler.timer(0, false, true, action)
       : run.scheduler.timer(ms, name === 'setInterval', reachesLock, action, isDue);
-    if (name === 'setInterval') run.activeIntervals.add(site);
+    if (name === 'setInterval') {
+      run.activeIntervals.add(site);
+      run.hasStartedInterval = true;
+    }
     this.timers.set(timer.id, () => {
       cancel();
       run.activeIntervals.delete(site);
