@@ -8,6 +8,7 @@ import { diskObserver } from './files.js';
 import type { SearchesState, SearchScope } from './searches.js';
 import { isTestFile } from './settings.js';
 import { SourceIndex, type IndexState, type TextFilter } from './source-index.js';
+import { defineFact } from './text-facts.js';
 import { BuildOutput } from './build-output.js';
 import { Inputs } from './inputs.js';
 import { LayoutCache } from './layout-cache.js';
@@ -40,6 +41,13 @@ export interface WorkspaceState {
 export const IMPORTS = '<imports>';
 /** The input that stands for the list of files in languages that are not analysed. */
 const FOREIGN_SOURCES = '<foreign sources>';
+
+/** The `spec` of `spec.ts` and `openapi-spec.ts`, which may name the description of an API as well as a test. */
+const SPECIFICATION = /(?<=[\\/_-])spec(?=\.[cm]?[jt]sx?$)/i;
+const HAS_NO_TEST = defineFact(
+  'has no test',
+  (text: string) => !!text && !/\b(?:describe|suite|it|test|expect|assert|should)\b(?:\.\w+)*\(/.test(text),
+);
 
 const sourcesOf = once(({ sources }: Listing) => new Set(sources));
 
@@ -145,7 +153,9 @@ export class Workspace {
   /** Folders above the project do not count, so a checkout in `~/test/` is still analysed. */
   isTest(path: string): boolean {
     const root = this.rootOf(path);
-    return isTestFile(path, path.startsWith(root + sep) ? root : (this.repositoryOf(path) ?? ''));
+    const top = path.startsWith(root + sep) ? root : (this.repositoryOf(path) ?? '');
+    if (!isTestFile(path, top)) return false;
+    return isTestFile(path.replace(SPECIFICATION, ''), top) || !this.index.passes(path, HAS_NO_TEST);
   }
 
   invalidate(path?: string): void {

@@ -62,10 +62,17 @@ test.each<[string, string | Buffer, object]>([
   ['utf32.js', Buffer.from([0xff, 0xfe, 0, 0, 97, 0, 0, 0]), { status: 'failed', reason: 'encoding' }],
   ['markup.vue', '<p>redis.del(lockKey)</p>', { status: 'analysed' }],
   ['a.test.js', WRONG, { status: 'skipped', reason: 'test' }],
+  ['spec.js', `${WRONG}it('loads', load);`, { status: 'skipped', reason: 'test' }],
+  ['a.e2e-spec.ts', `${WRONG}Deno.test(load);`, { status: 'skipped', reason: 'test' }],
+  ['spec/spec.js', WRONG, { status: 'skipped', reason: 'test' }],
   ['bundle.js', WRONG + 'a();'.repeat(900), { status: 'skipped', reason: 'generated' }],
   ['notes.md', WRONG, { status: 'skipped', reason: 'unsupported' }],
 ])('the outcome of %s', async (name, content, outcome) => {
   expect(await setUp({ [name]: content }).summarize(name)).toMatchObject({ outcome, findings: [] });
+});
+
+test.each(['spec.js', 'openapi-spec.ts'])('%s is checked if it has no test', async (name) => {
+  expect(await setUp({ [name]: WRONG }).findings(name)).toEqual(['5 blindDelete']);
 });
 
 test('text that a legacy encoding cannot store is refused', () => {
