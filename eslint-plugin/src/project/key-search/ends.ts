@@ -60,7 +60,7 @@ export function traceKey(
   // The call of a builder with several results has no one pattern, but one of them may be the key.
   const findBuiltKey = ({ node, stack }: Flow): string | undefined =>
     (node.type === 'CallExpression' ? listPatterns(node, stack) : []).find(
-      (built) => isDistinctive(built) && patterns.includes(built),
+      (built) => isDistinctive(built) && isKey(built),
     );
   const ends = traceValue(starts, follows, endsInRawCommand).map((flow) => {
     const own = patternAt(flow);
