@@ -80,7 +80,7 @@ export function identifyClient(command: RedisCommand): IdentifiedClient {
   return client.settings[0] ? decline('customClient', client.settings[0]) : client;
 }
 
-/** For a new SET NX on a client that is in doubt. A `set` that ignores the option would refuse nobody. */
+/** The doubt about a SET NX that a fix writes for an unidentified client: a `set` that ignores the option would refuse nobody. */
 export function doubtAboutNx({ call }: RedisCommand): Caveat {
   const [standIn] = targetsOf(call).functions;
   return standIn ? caveatAt('standInMayIgnoreNx', standIn) : caveatAt('unknownSpelling', call);
