@@ -7,7 +7,7 @@ import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine } from '../import/text.js';
-import { insertBefore, lines, removeLines, replaceRange } from './edits.js';
+import { insertAt, lines, removeLines, replaceRange } from './edits.js';
 
 /** Records that the comments in the edit's range are meant to go with it. */
 export const dropComments = (edit: DraftEdit): DraftEdit => ({ ...edit, dropsComments: true });
@@ -36,8 +36,10 @@ export function insertParagraph(statement: Node, code: string): DraftEdit {
   const explained = notes.flatMap((note) => findInComment(note, EXPLAINS_NAME));
   const [first] = notes;
   const isOwn = explained.some(([[, tagged, listed]]) => parameters.includes(tagged ?? listed ?? ''));
-  if (!first || !isOwn || notes.some(isDirective)) return insertBefore(statement, lines(code, ''));
-  return replaceRange(statement, [first.range[0], first.range[0]], lines(code, '', ''));
+  const isAboveNotes = !!first && isOwn && !notes.some(isDirective);
+  const start = isAboveNotes ? first.range[0] : startWithComments(source, statement);
+  const followsCode = source.getLocFromIndex(start).line === end + 1;
+  return insertAt(statement, start, lines(...(followsCode ? [''] : []), code, '', ''));
 }
 
 /** `@param {string} key`, or a line that opens with `key -` or `key:`. */

@@ -17,7 +17,7 @@ import { specifierOf } from '../import/syntax.js';
 import { insertParagraph } from './comments.js';
 import { lines, stringLiteral } from './edits.js';
 import { prefersGlobalCrypto } from './global-crypto.js';
-import { getOrInsert } from '../../../support/groups.js';
+import { getOrInsert, groupBy } from '../../../support/groups.js';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],
@@ -135,8 +135,9 @@ export class Names {
       (a, b) => Number(a.source === RUNTIME) - Number(b.source === RUNTIME),
     );
     const pathOf = ({ at }: Import): string => fileOf(at[0]).path;
-    const constants = [...this.constants.values()].map(({ code, firstUse }) =>
-      insertParagraph(firstStatementWithCode(firstUse), code),
+    const byPlace = groupBy([...this.constants.values()], ({ firstUse }) => firstStatementWithCode(firstUse));
+    const constants = [...byPlace].map(([place, group]) =>
+      insertParagraph(place, lines(...group.flatMap(({ code }) => ['', code]).slice(1))),
     );
     const importEdits = imports.flatMap((request) =>
       (resolveImport(request) ?? decline('importClash', request.at[0])).edits.map((edit) => ({

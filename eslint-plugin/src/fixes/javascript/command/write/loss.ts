@@ -40,6 +40,8 @@ export function writeLossWarning(at: Node, key: Node | string | null, role: UseR
 /** The name for a variable that says whether the command has succeeded. */
 export const nameOutcome = (role: UseRole): string => (role === 'release' ? 'released' : 'renewed');
 
+const SECOND_NAMES: Partial<Record<string, string>> = { released: 'wasReleased', renewed: 'wasRenewed' };
+
 /** The key as a part of a template. Null if it is too long for a message, or evaluating it again may have an effect. */
 function writeKeyInMessage(key: Node): string | null {
   const isName = (node: Node): boolean =>
@@ -73,7 +75,7 @@ export function checkReply(
     const then = `.then(${block(parameter, ifStatement(link ?? call, writeTest(flag), onLoss, 1))})`;
     return [insertAt(link ?? call, call.range[1], link ? lines('', then) : then)];
   }
-  const name = names.declare(statement.parent, flag);
+  const name = names.declare(statement.parent, flag, SECOND_NAMES[flag] ?? flag);
   const check = ifStatement(statement, (caught ? `${name} !== undefined && ` : '') + writeTest(name), onLoss);
   return hasOwnLine(statement)
     ? [prepend(statement, `const ${name} = `), insertAfter(statement, check)]
