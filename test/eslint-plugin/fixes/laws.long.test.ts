@@ -19,8 +19,11 @@ import { readCase } from './golden/case-file.js';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 
+/** Only ESLint itself shows whether these are finished, so every sample has them. */
+const ALWAYS = [join('steps', 'fallback-compares-a-named-value.txtar')];
+
 const golden = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.txtar') && isInShare(0.03, 'laws', name))
+  .filter((name) => ALWAYS.includes(name) || (name.endsWith('.txtar') && isInShare(0.03, 'laws', name)))
   .map((name) => [name, readFileSync(join(FOLDER, name), 'utf8')] as const)
   .filter(([, text]) => /^\S+\.[cm]?[jt]sx?:\d+ .*: (?:un)?safe /m.test(text))
   .map(([name, text]) => [name, readCase(text).files] as const);
