@@ -33,13 +33,14 @@ describe('the work grows at most quadratically', () => {
   const choices = fc.array(fc.nat(), { minLength: 200, maxLength: 200 });
 
   test.each(Object.entries(TANGLES))('%s', async (_, make) => {
+    // Size 1 has no room for a cycle, which adds the same cost at any size. Here the second of two parts closes one.
+    const withCycle = await countSteps(make(2, (limit) => 1 % limit));
+    const fixedCost = Math.max(2 * (await countSteps(make(1, () => 0))), withCycle);
     const grows = fc.asyncProperty(fc.noBias(choices), async (numbers) => {
       const measure = (size: number): Promise<number> => {
         let next = 0;
         return countSteps(make(size, (limit) => (numbers[next++ % numbers.length] ?? 0) % limit));
       };
-      // A project of size 1 has no choice between values yet, and so lacks the queries that any choice costs.
-      const fixedCost = Math.max(2 * (await measure(1)), await measure(2));
       for (const size of SIZES)
         expect(await measure(size), `size ${size}`).toBeLessThan(fixedCost + STEPS_PER_PAIR * size ** 2);
     });
