@@ -90,12 +90,14 @@ describe.each(['Redis 8', 'Valkey 9'] as const)('the model is like %s', (server)
   });
 
   it('or says that it does not know an option, when a word is added or left out', async () => {
+    // Redis 8.4 answers a malformed digest twice, which breaks the connection.
+    const digest = '0123456789abcdef';
     const stray = oneOf(
       ['x'],
       ['WAIT'],
       ['IFEQ'],
-      ['IFDEQ', 'x'],
-      ['IFDNE', 'x'],
+      ['IFDEQ', digest],
+      ['IFDNE', digest],
       ['GET'],
       ['XX'],
       ['KEEPTTL'],
