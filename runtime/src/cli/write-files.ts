@@ -1,5 +1,5 @@
 /** How a command writes: no signal and no failure leaves a file half written, and an error names the file. */
-import { statSync, writeFileSync } from 'node:fs';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { Problem, type Call } from './command.js';
 import { readOrNull, relativePath } from './paths.js';
 import { FileChangedError, replaceFiles, WriteError, type FileWrite } from './replace-files.js';
@@ -28,7 +28,7 @@ const OWN_STREAM = /^\/(?:dev\/(?:stdout$|stderr$|fd\/)|proc\/)/;
 
 /** Writes to the path of a flag, which may also be a device or a pipe, such as `/dev/stdout`. */
 export async function writeOutput(path: string, text: string, writer: Writer): Promise<void> {
-  const isStream = OWN_STREAM.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() === false;
+  const isStream = OWN_STREAM.test(path) || (existsSync(path) && !statSync(path).isFile());
   if (!isStream) return writeFiles([{ path, before: readOrNull(path), after: Buffer.from(text) }], writer);
   try {
     writeFileSync(path, text);

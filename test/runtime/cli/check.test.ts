@@ -215,7 +215,10 @@ test.each([
   [['--update-baseline', '--since', 'HEAD'], /--update-baseline cannot be combined with --since/],
   [['--baseline', 'package.json', '--update-baseline'], /package\.json is not a baseline/],
   [['--baseline', 'a.js'], /a\.js is not valid JSON/],
-  [['--sarif', 'package.json/out.sarif'], /^lockproof: E\w+: .*package\.json.*\n$/],
+  [
+    ['--sarif', 'package.json/out.sarif'],
+    /^lockproof: package\.json.out\.sarif could not be written \(E\w+: .*\)\n$/,
+  ],
 ])('%j is refused with its cause', async (args, message) => {
   const folder = project(LINTER, { 'a.js': WRONG });
   const { code, stderr } = await check(folder, ...args);
