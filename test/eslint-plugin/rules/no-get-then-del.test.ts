@@ -93,7 +93,8 @@ export async function dropIfStale(id: string, etag: string) {
       code: ioredis(
         'export async function releaseLock(key: string, token: string) {\n  if ((await redis.get(key))?.startsWith(token)) await redis.del(key);\n}',
       ),
-      output: ioredis(`const RELEASE_LOCK_SCRIPT = \`
+      output: ioredis(`
+const RELEASE_LOCK_SCRIPT = \`
   if redis.call('get', KEYS[1]) == ARGV[1] then
     return redis.call('del', KEYS[1])
   end
@@ -141,6 +142,7 @@ export class Mutex {
       // A token from the caller would leave `isMine` comparing the field, so that every release throws.
       errors: [{ messageId: 'compareInClient', line: 9, suggestions: 0 }],
       output: `import type Redis from 'ioredis';
+
 const RELEASE_LOCK_SCRIPT = \`
   if redis.call('get', KEYS[1]) == ARGV[1] then
     return redis.call('del', KEYS[1])
@@ -176,6 +178,7 @@ export class OwnedLocks {
 }`,
       errors: compared(10),
       output: `import type Redis from 'ioredis';
+
 const RELEASE_LOCK_SCRIPT = \`
   if redis.call('get', KEYS[1]) == ARGV[1] then
     return redis.call('del', KEYS[1])
