@@ -206,7 +206,8 @@ function classifyAcquireOnly(
       fileWithPattern(context.crossFile?.released, pattern) !== null ||
       !!context.isConfirmedByCaller?.(acquire.site);
     const isAlone = paired.every(({ keyState }) => keyState.acquire.site !== acquire.site);
-    results.set(id, classifyKey({ ...key, pairs }, isReleasedElsewhere, isAlone));
+    const runsWithoutRelease = [...key.traces, ...pairs];
+    results.set(id, classifyKey({ ...key, runsWithoutRelease }, isReleasedElsewhere, isAlone));
   }
   const confirmed = confirmedPatterns([...paired, ...results.values()]);
   return [...results.values()].map((key) => {

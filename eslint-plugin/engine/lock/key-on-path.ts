@@ -14,8 +14,8 @@ export interface KeyOnPath {
   readonly uses: readonly KeyUse[];
   /** All single-entry traces of the file. */
   readonly traces: readonly Trace[];
-  /** Set if no run has released the key: the runs of two entries, in which a release was also looked for. */
-  readonly pairs?: readonly Trace[];
+  /** The runs, of one entry or of two, in which a release of the key was looked for in vain. */
+  readonly runsWithoutRelease?: readonly Trace[];
   readonly replay: (change: Partial<Plan>) => Trace;
 }
 

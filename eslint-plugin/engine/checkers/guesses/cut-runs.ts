@@ -27,9 +27,8 @@ const isAcquireCutOff = ({ keyState, traces }: KeyOnPath): boolean =>
   traces.every(({ server }) => server.acquired.length === 0);
 
 /** Likewise, a run that was cut after an acquire may have been on its way to the release that no other run shows. */
-const isReleaseCutOff = ({ keyState: { acquire }, traces, pairs }: KeyOnPath): boolean =>
-  !!pairs &&
-  [...traces, ...pairs].some(
+const isReleaseCutOff = ({ keyState: { acquire }, runsWithoutRelease = [] }: KeyOnPath): boolean =>
+  runsWithoutRelease.some(
     ({ run, server }) =>
       run.isTruncated && server.acquired.some((held) => held.acquire.site === acquire.site),
   );
