@@ -44,6 +44,7 @@ const FOREIGN_SOURCES = '<foreign sources>';
 
 /** The `spec` of `spec.ts` and `openapi-spec.ts`, which may name the description of an API as well as a test. */
 const SPECIFICATION = /(?<=[\\/_-])spec(?=\.[cm]?[jt]sx?$)/i;
+/** Any assertion counts, also outside a test case, because a test that is taken for source would get findings and fixes. */
 const HAS_NO_TEST = defineFact(
   'has no test',
   (text: string) => !!text && !/\b(?:describe|suite|it|test|expect|assert|should)\b(?:\.\w+)*\(/.test(text),

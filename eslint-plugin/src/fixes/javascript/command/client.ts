@@ -80,7 +80,7 @@ export function identifyClient(command: RedisCommand): IdentifiedClient {
   return client.settings[0] ? decline('customClient', client.settings[0]) : client;
 }
 
-/** The doubt about a SET NX that a fix writes for an unidentified client: a `set` that ignores the option would refuse nobody. */
+/** An unidentified client may ignore the NX that a fix writes, and every request would then get the lock. The doubt names its `set` if known. */
 export function doubtAboutNx({ call }: RedisCommand): Caveat {
   const [standIn] = targetsOf(call).functions;
   return standIn ? caveatAt('standInMayIgnoreNx', standIn) : caveatAt('unknownSpelling', call);
