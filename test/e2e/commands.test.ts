@@ -15,7 +15,8 @@ const vscode = await ownVscode({
 it('scans all files, repairs the open one, and shows the log', async () => {
   const project = createProject();
   onTestFinished(project.remove);
-  project.write('orders.ts', wrongLock);
+  // A second request on the same key would be fixed together with the first.
+  project.write('orders.ts', wrongLock.replace('order:lock:', 'refund:lock:'));
   const workbench = await vscode.open(project.folder);
   await workbench.openFile('stock.ts');
 
