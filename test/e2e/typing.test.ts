@@ -30,7 +30,7 @@ it('keeps findings current after a quick reopen, fast typing and a pause', async
   await workbench.goTo(15, 11);
   await toggleRelease(31);
   await poll('the last key', async () => (await workbench.editorText()).includes('// await redis.del(key);'));
-  await workbench.waitForProblems('lockproof', []); // nobody deletes the lock: its value harms nobody
+  await workbench.waitForProblems('lockproof', ['lockproof/require-unique-token']); // the acquire is now alone
   await workbench.goTo(15, 11);
   await toggleRelease(1);
   await workbench.waitForProblems('lockproof', FOUND);
