@@ -10,7 +10,7 @@ import { V8_FLAGS } from './test/support/v8-flags.js';
  */
 const ALONE = [
   'test/eslint-plugin/{differential,metamorphic,properties,repairs}.long.test.ts',
-  'test/eslint-plugin/fixes/{generated.long,golden/*,renewal-race.long}.test.ts',
+  'test/eslint-plugin/fixes/{generated.long,golden/*,laws.long,renewal-race.long}.test.ts',
   'test/examples/playground.long.test.ts',
   'test/extension/time-limit.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
