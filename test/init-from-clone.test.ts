@@ -1,20 +1,18 @@
 /** `npm run init`, with a script in place of pnpm. test/full/package-managers.test.ts runs the real package managers. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { localize } from 'eslint-plugin-lockproof/text';
 import { afterEach, expect, test, vi } from 'vitest';
 import { chooseManager } from '../runtime/src/cli/install/choose-manager.js';
 import { CHOSEN_MANAGER, managerOf } from '../runtime/src/cli/project.js';
-import { version } from '../runtime/src/cli/installation.js';
 import { installTarballs } from '../scripts/init/install.js';
 import { findOldEslint, planManifests, readTarget } from '../scripts/init/manifests.js';
 import { catalog } from '../scripts/init/texts.js';
-import { INIT, root } from './full/support.js';
+import { INIT, INSTALL, root } from './full/support.js';
 import { project } from './runtime/cli/project.js';
 
 const PLUGIN = 'eslint-plugin-lockproof';
-const INSTALL = `mkdir -p node_modules/lockproof; echo '"${version}"' >node_modules/lockproof/package.json; echo lockproof >pnpm-lock.yaml`;
 const WORKSPACE = {
   'package.json': '{"name":"shop"}',
   'pnpm-workspace.yaml': '',
@@ -143,35 +141,6 @@ test('a failed install restores a manifest that was formatted anew, and the lock
   const script = 'echo >>package.json; echo lockproof | tee npm-shrinkwrap.json yarn.lock; exit 1';
   await expect(install(folder, { script })).rejects.toThrow('taken back');
   expect(readAll(folder)).toEqual(before);
-});
-
-test.each([
-  ['install', 'kill -TERM $SCRIPT; exec sleep 600', ['package.json', 'pnpm-workspace.yaml']],
-  [
-    'set-up',
-    `if [ $1 = exec ]; then kill -TERM $SCRIPT; exec sleep 600; fi; ${INSTALL}`,
-    expect.arrayContaining(['vendor']) as string[],
-  ],
-])('SIGTERM during the %s ends the script and the program that it runs', (_, script, files) => {
-  const folder = project([], { 'package.json': '{"name":"shop"}', 'pnpm-workspace.yaml': '' });
-  const tools = project([], { pnpm: `#!/bin/sh\n${script}` });
-  chmodSync(join(tools, 'pnpm'), 0o755);
-  const env = { ...process.env, PATH: [tools, process.env.PATH].join(delimiter) };
-  // The output stays open for as long as any of the programs runs.
-  const args = ['-c', 'export SCRIPT=$$; exec "$@"', 'sh', process.execPath, ...INIT, folder, '--yes'];
-  expect(spawnSync('sh', args, { cwd: root, env }).status).toBe(143);
-  expect(readdirSync(folder)).toEqual(files);
-});
-
-test('only an upgrade names the page with its steps', () => {
-  const folder = project([], { 'package.json': '{"name":"shop"}', 'pnpm-workspace.yaml': '' });
-  const tools = project([], { pnpm: `#!/bin/sh\n${INSTALL}` });
-  chmodSync(join(tools, 'pnpm'), 0o755);
-  const env = { ...process.env, PATH: [tools, process.env.PATH].join(delimiter) };
-  const init = (): string =>
-    spawnSync(process.execPath, [...INIT, folder, '--yes'], { cwd: root, env, encoding: 'utf8' }).stdout;
-  expect(init()).toMatch(/Lockproof is installed\..*\n$/);
-  expect(existsSync(/See (.*upgrading\.md)/.exec(init())?.[1] ?? '')).toBe(true);
 });
 
 function planRoot(manifest: object, files = {}): unknown {

@@ -10,6 +10,7 @@ const LATER = [
   'pictures.test.ts',
   'repair.test.ts',
   'restart.test.ts',
+  'shared-key.test.ts',
   'typing.test.ts',
   'walkthrough.test.ts',
 ];

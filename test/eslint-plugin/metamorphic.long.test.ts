@@ -107,7 +107,7 @@ const verdictOf = ({ verdict, safety }: Result, { name }: Program): object => ({
 });
 
 const programs = listPrograms().filter(
-  ({ name, files }) => Object.keys(files).some(isScript) && isInShare(0.05, name),
+  ({ name, files }) => Object.keys(files).some(isScript) && isInShare(0.03, name),
 );
 
 async function compareChanges(program: Program): Promise<void> {

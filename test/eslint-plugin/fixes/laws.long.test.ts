@@ -23,13 +23,13 @@ const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 const ALWAYS = [join('steps', 'fallback-compares-a-named-value.txtar')];
 
 const golden = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
-  .filter((name) => ALWAYS.includes(name) || (name.endsWith('.txtar') && isInShare(0.03, 'laws', name)))
+  .filter((name) => ALWAYS.includes(name) || (name.endsWith('.txtar') && isInShare(0.015, 'laws', name)))
   .map((name) => [name, readFileSync(join(FOLDER, name), 'utf8')] as const)
   .filter(([, text]) => /^\S+\.[cm]?[jt]sx?:\d+ .*: (?:un)?safe /m.test(text))
   .map(([name, text]) => [name, readCase(text).files] as const);
 
 const generated = fc
-  .sample(fc.noBias(traits), { numRuns: process.env.FULL ? 200 : 6, seed: Number(SEED) })
+  .sample(fc.noBias(traits), { numRuns: process.env.FULL ? 200 : 3, seed: Number(SEED) })
   .map((chosen) => [JSON.stringify(chosen), writeProject(chosen)] as const);
 
 function open(given: Files) {

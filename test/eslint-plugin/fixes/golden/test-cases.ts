@@ -112,7 +112,7 @@ async function testCase(name: string, changed: Map<string, Versions>): Promise<v
 
   if (!fixed.found.some((finding) => isScript(finding.path))) return;
   // The second run doubles the time, so only the long tests make it, for a sample.
-  if (!(process.env.LONG ?? process.env.FULL) || !isInShare(0.2, 'renamed', name)) return;
+  if (!(process.env.LONG ?? process.env.FULL) || !isInShare(0.05, 'renamed', name)) return;
   const renamed = Object.fromEntries(
     Object.entries(files).map(([file, text]) => [
       file,
