@@ -43,7 +43,8 @@ export default defineConfig(
   {
     // Tests steal and lose locks on purpose: the plugin passes over them by itself.
     files: ['**/*.{ts,mjs,js}'],
-    ignores: ['examples/*/src/before/**'],
+    // The analyser has no Redis client, but names so many commands that checking it would take a quarter of the run.
+    ignores: ['examples/*/src/before/**', 'eslint-plugin/{src,engine}/**'],
     extends: [lockproof.configs.strict],
   },
   {
