@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { MUTEX, mutexCaller } from '../../extension/support/samples.js';
+import { ESLINT, ORDERED_ENV } from '../../runtime/cli/lockproof.js';
 import { lint, root as repository, type LintOptions } from '../lint.js';
 import { plugin } from '../plugin.js';
 import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
@@ -255,7 +256,11 @@ test('a parser that does not load is named as the cause', () => {
   expect(status).toBe(2);
 });
 
-test('--fix, run three times, repairs the callers of a helper in another file, and then the helper', () => {
+// A caller that is linted before the helper only gets its finding, and its fix, in the next run.
+test.each([
+  ['between its callers', ['sweep.js', 'mutex.js', 'backup.js'], 1],
+  ['last', ['backup.js', 'sweep.js', 'mutex.js'], 2],
+])('--fix, run three times, repairs a helper in another file that is linted %s', (_, order, errorsLeft) => {
   const { root, at, write } = setUpEslint({
     'eslint.config.cjs': `module.exports = [require(${JSON.stringify(join(repository, 'eslint-plugin'))}).configs.ci];`,
     'mutex.js': MUTEX,
@@ -263,15 +268,15 @@ test('--fix, run three times, repairs the callers of a helper in another file, a
     'sweep.js': mutexCaller('sweep'),
   });
   const eslint = (...flags: string[]) =>
-    spawnSync(join(repository, 'node_modules/.bin/eslint'), flags, { cwd: root, encoding: 'utf8' });
+    spawnSync(process.execPath, [...ESLINT, ...flags], { cwd: root, encoding: 'utf8', env: ORDERED_ENV });
   const countErrors = (): number => eslint().stdout.match(/ error .* lockproof\//g)?.length ?? 0;
   expect(countErrors()).toBe(2);
   // This command would never come to the callers.
   expect(eslint('--fix', 'mutex.js').stdout).toContain('lockproof check --fix`');
   expect(readFileSync(at('mutex.js'), 'utf8')).toBe(MUTEX);
 
-  eslint('--fix');
-  expect(countErrors()).toBe(1);
+  eslint('--fix', ...order);
+  expect(countErrors()).toBe(errorsLeft);
 
   const accepted = {
     'lockproof/no-blind-release': { count: 1 },
@@ -283,7 +288,7 @@ test('--fix, run three times, repairs the callers of a helper in another file, a
     stdout: '',
   });
 
-  eslint('--fix');
+  eslint('--fix', ...order);
   for (const name of ['backup', 'sweep'])
     expect(readFileSync(at(`${name}.js`), 'utf8')).toContain(`unlock('cron:${name}', token)`);
   expect(eslint('--fix')).toMatchObject({ status: 0, stdout: '' });
