@@ -1,7 +1,7 @@
 /** `npm run init`, with a script in place of pnpm. test/full/package-managers.test.ts runs the real package managers. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { localize } from 'eslint-plugin-lockproof/text';
 import { afterEach, expect, test, vi } from 'vitest';
 import { chooseManager } from '../runtime/src/cli/install/choose-manager.js';
@@ -9,8 +9,9 @@ import { CHOSEN_MANAGER, managerOf } from '../runtime/src/cli/project.js';
 import { installTarballs } from '../scripts/init/install.js';
 import { findOldEslint, planManifests, readTarget } from '../scripts/init/manifests.js';
 import { catalog } from '../scripts/init/texts.js';
-import { INIT, INSTALL, root } from './full/support.js';
+import { INIT, root } from './full/support.js';
 import { project } from './runtime/cli/project.js';
+import { INSTALL, installFakePnpm } from './support/fake-pnpm.js';
 
 const PLUGIN = 'eslint-plugin-lockproof';
 const WORKSPACE = {
@@ -24,16 +25,11 @@ afterEach(() => {
 });
 
 function install(folder: string, { script = INSTALL, build = 'first' } = {}): Promise<string> {
-  const tools = project([], {
-    pnpm: `#!/bin/sh\n${script}`,
-    'lockproof-2.0.0.tgz': build,
-    [`${PLUGIN}-2.0.0.tgz`]: '',
-  });
-  chmodSync(join(tools, 'pnpm'), 0o755);
-  vi.stubEnv('PATH', [tools, process.env.PATH].join(delimiter));
+  vi.stubEnv('PATH', installFakePnpm(script));
+  const tarballs = project([], { 'lockproof-2.0.0.tgz': build, [`${PLUGIN}-2.0.0.tgz`]: '' });
   const packed = {
-    lockproof: join(tools, 'lockproof-2.0.0.tgz'),
-    [PLUGIN]: join(tools, `${PLUGIN}-2.0.0.tgz`),
+    lockproof: join(tarballs, 'lockproof-2.0.0.tgz'),
+    [PLUGIN]: join(tarballs, `${PLUGIN}-2.0.0.tgz`),
   };
   const { signal } = new AbortController();
   return installTarballs(readTarget(folder), packed, {

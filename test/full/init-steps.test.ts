@@ -1,10 +1,10 @@
 /** The steps of `npm run init` that follow the packing of the clone, with a script in place of pnpm. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, readdirSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { project } from '../runtime/cli/project.js';
-import { INIT, INSTALL, root } from './support.js';
+import { INSTALL, installFakePnpm } from '../support/fake-pnpm.js';
+import { INIT, root } from './support.js';
 
 test.each([
   ['install', 'kill -TERM $SCRIPT; exec sleep 600', ['package.json', 'pnpm-workspace.yaml']],
@@ -15,9 +15,7 @@ test.each([
   ],
 ])('SIGTERM during the %s ends the script and the program that it runs', (_, script, files) => {
   const folder = project([], { 'package.json': '{"name":"shop"}', 'pnpm-workspace.yaml': '' });
-  const tools = project([], { pnpm: `#!/bin/sh\n${script}` });
-  chmodSync(join(tools, 'pnpm'), 0o755);
-  const env = { ...process.env, PATH: [tools, process.env.PATH].join(delimiter) };
+  const env = { ...process.env, PATH: installFakePnpm(script) };
   // The output stays open for as long as any of the programs runs.
   const args = ['-c', 'export SCRIPT=$$; exec "$@"', 'sh', process.execPath, ...INIT, folder, '--yes'];
   expect(spawnSync('sh', args, { cwd: root, env }).status).toBe(143);
@@ -26,9 +24,7 @@ test.each([
 
 test('only an upgrade names the page with its steps', () => {
   const folder = project([], { 'package.json': '{"name":"shop"}', 'pnpm-workspace.yaml': '' });
-  const tools = project([], { pnpm: `#!/bin/sh\n${INSTALL}` });
-  chmodSync(join(tools, 'pnpm'), 0o755);
-  const env = { ...process.env, PATH: [tools, process.env.PATH].join(delimiter) };
+  const env = { ...process.env, PATH: installFakePnpm(INSTALL) };
   const init = (): string =>
     spawnSync(process.execPath, [...INIT, folder, '--yes'], { cwd: root, env, encoding: 'utf8' }).stdout;
   expect(init()).toMatch(/Lockproof is installed\..*\n$/);

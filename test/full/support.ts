@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { version } from '../../runtime/src/cli/installation.js';
 
 export const run = promisify(execFile);
 export const root = join(import.meta.dirname, '../..');
@@ -32,6 +31,3 @@ export const install = (path: string, packages: readonly string[]): Promise<unkn
 
 /** The arguments with which Node, in this repository, runs `npm run init` without its build, which would disturb other tests. */
 export const INIT = ['--import', 'tsx', 'scripts/init/run.ts', '--lang', 'en'];
-
-/** A shell script that leaves behind what pnpm's install does. */
-export const INSTALL = `mkdir -p node_modules/lockproof; echo '"${version}"' >node_modules/lockproof/package.json; echo lockproof >pnpm-lock.yaml`;

@@ -1,0 +1,15 @@
+/** A shell script in place of pnpm, for the tests of `npm run init`. */
+import { chmodSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { version } from '../../runtime/src/cli/installation.js';
+import { project } from '../runtime/cli/project.js';
+
+/** Leaves behind what pnpm's install does. */
+export const INSTALL = `mkdir -p node_modules/lockproof; echo '"${version}"' >node_modules/lockproof/package.json; echo lockproof >pnpm-lock.yaml`;
+
+/** Returns a PATH on which `pnpm` runs the script. */
+export function installFakePnpm(script: string): string {
+  const tools = project([], { pnpm: `#!/bin/sh\n${script}` });
+  chmodSync(join(tools, 'pnpm'), 0o755);
+  return [tools, process.env.PATH].join(delimiter);
+}
