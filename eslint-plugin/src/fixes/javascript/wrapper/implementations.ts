@@ -6,7 +6,7 @@
  *     del(key) { this.items.delete(key); }                stands in for Redis
  */
 import { functionName } from 'lockproof-engine/syntax';
-import type { Site } from '../../../project/description/sites/index.js';
+import { isAcquire, pairedSitesOf, usesAt, type Site } from '../../../project/description/sites/index.js';
 import { valueParameterOf, wrapperAround } from '../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { calledOn, calleeName } from '../../../semantic/syntax/ast.js';
@@ -127,13 +127,12 @@ const listFollowedAlternatives = (use: JavaScriptUse): Implementation[] =>
  * A script compares the token with the stored text, so every implementation of the acquire has to store it unchanged, and every one
  * of a check that the script replaces has to have read it unchanged. Returns a doubt if some implementation is not known.
  */
-export function checkImplementations(use: JavaScriptUse, site: Site | undefined): Caveat[] {
-  // Beside a generic release, the acquire's function is generic too, whatever it is called.
-  const acquires = (site?.partners ?? []).map(({ use: acquire, inner, call }) =>
-    use.wrappers.length > 0 && inner && !inner.inner
-      ? { ...acquire, wrappers: [...acquire.wrappers, call] }
-      : acquire,
-  );
+export function checkImplementations(
+  use: JavaScriptUse,
+  site: Site | undefined,
+  all: readonly Site[],
+): Caveat[] {
+  const acquires = site ? listAcquires(site, all) : [];
   const reads = use.guard ? [use.guard.read] : [];
   const storing = acquires.flatMap((acquire) =>
     [...listOtherImplementations(acquire), ...listFollowedAlternatives(acquire)].filter(
@@ -147,6 +146,20 @@ export function checkImplementations(use: JavaScriptUse, site: Site | undefined)
     .flatMap(listFollowed)
     .flatMap(({ call }) => targetsOf(call).gap ?? []);
   return gap ? [caveatAt('unknownWrapper', gap)] : [];
+}
+
+/** The acquires of the requests that reach a site, also through helpers. A site that no request reaches may follow any acquire. */
+function listAcquires(site: Site, all: readonly Site[]): JavaScriptUse[] {
+  if (site.partners.length === 0) {
+    const ofCallers = pairedSitesOf(site).flatMap(({ partners }) => partners);
+    return usesAt(ofCallers.length > 0 ? ofCallers : all.filter(isAcquire));
+  }
+  // Beside a generic release, the acquire's function is generic too, whatever it is called.
+  return site.partners.map(({ use: acquire, inner, call }) =>
+    site.use.wrappers.length > 0 && inner && !inner.inner
+      ? { ...acquire, wrappers: [...acquire.wrappers, call] }
+      : acquire,
+  );
 }
 
 function storesUnchanged(implementation: Implementation, { command }: JavaScriptUse): boolean {

@@ -89,7 +89,7 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const { call, guard, role } = use;
   const site = context.all.find((one) => one.call === call);
   assertComparable(use, token, site);
-  const ofTargets = checkImplementations(use, site);
+  const ofTargets = checkImplementations(use, site, context.all);
   // The verifier may call the function by itself and see its result change, so the cautious draft keeps that.
   const mayChangeResult =
     (!!context.within && !context.within.keepsResult && role === 'release') ||
