@@ -1,5 +1,4 @@
 /** Lists the files of a workspace scan. */
-import ignore, { type Ignore } from 'ignore';
 import { RelativePattern, type Uri, workspace, type CancellationToken, type WorkspaceFolder } from 'vscode';
 import { SOURCE_FILES } from '../../protocol/languages.js';
 
@@ -25,6 +24,7 @@ async function filesIn(folder: WorkspaceFolder, token?: CancellationToken): Prom
   const find = (glob: string) =>
     workspace.findFiles(new RelativePattern(folder, glob), buildExcludeGlob(folder.uri), undefined, token);
   const [files, ignoreFiles] = await Promise.all([find(SOURCE_FILES), find('**/.gitignore')]);
+  const { readIgnoreFiles } = await import('./gitignore.js');
   const isIgnored = await readIgnoreFiles(ignoreFiles);
   return files.filter((file) => !isIgnored(file.path));
 }
@@ -34,23 +34,4 @@ function buildExcludeGlob(folder: Uri): string {
   const globs = workspace.getConfiguration('search', folder).get<Record<string, unknown>>('exclude', {});
   const active = Object.entries(globs).filter(([, when]) => when === true);
   return `{${[...VENDORED, ...active.map(([glob]) => glob)].join(',')}}`;
-}
-
-/** The innermost `.gitignore` with a matching pattern decides. */
-async function readIgnoreFiles(uris: readonly Uri[]): Promise<(path: string) => boolean> {
-  const rules = await Promise.all(
-    uris.map(async (uri): Promise<[folder: string, rules: Ignore]> => {
-      const text = new TextDecoder().decode(await workspace.fs.readFile(uri));
-      return [uri.path.slice(0, -'.gitignore'.length), ignore().add(text)];
-    }),
-  );
-  rules.sort(([a], [b]) => b.length - a.length);
-  return (path) => {
-    for (const [folder, own] of rules) {
-      if (!path.startsWith(folder)) continue;
-      const { ignored, unignored } = own.test(path.slice(folder.length));
-      if (ignored || unignored) return ignored;
-    }
-    return false;
-  };
 }
