@@ -1,6 +1,6 @@
 # Wrong Redis locks in the Code Quality report of a merge request.
 lockproof:
-  image: node:22
+  image: node:26
   # One of your stages. A pipeline whose only job is in .pre or .post does not run.
   stage: test
   needs: []

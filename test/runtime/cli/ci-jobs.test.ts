@@ -138,7 +138,7 @@ variables: { NODE_ENV: production, GIT_STRATEGY: { value: none } }\n${UNIT}`;
 const engines = (node: string): Files => ({ 'package.json': { engines: { node } } });
 
 test.each<[Files, string, object]>([
-  [{}, '22', { 'node-version': 22 }],
+  [{}, '26', { 'node-version': 26 }],
   [{ '.nvmrc': 'v24.3.0\n', ...engines('>=20') }, '24.3.0', { 'node-version-file': '.nvmrc' }],
   [{ '.nvmrc': '# ours\nlts/*\n' }, 'lts', { 'node-version-file': '.nvmrc' }],
   [{ '.nvmrc': 'lts/jod' }, 'jod', { 'node-version-file': '.nvmrc' }],
@@ -148,17 +148,18 @@ test.each<[Files, string, object]>([
     { 'node-version-file': '.tool-versions' },
   ],
   [{ '.node-version': '20.11.0' }, '20', { 'node-version': 20 }],
-  [{ '.nvmrc': '18' }, '22', { 'node-version': 22 }],
-  [{ '.nvmrc': 'lts/hydrogen' }, '22', { 'node-version': 22 }],
+  [{ '.nvmrc': '18' }, '26', { 'node-version': 26 }],
+  [{ '.nvmrc': 'lts/hydrogen' }, '26', { 'node-version': 26 }],
   [{ 'package.json': { volta: { node: '24.1.0' } } }, '24.1.0', { 'node-version': '24.1.0' }],
   [
     { 'package.json': { devEngines: { runtime: { name: 'node', version: '^26' } } } },
     '26',
     { 'node-version': 26 },
   ],
-  [engines('>=18'), '22', { 'node-version': 22 }],
-  [engines('>= 24.0.0'), '24', { 'node-version': 24 }],
-  [engines('>22'), '24', { 'node-version': 24 }],
+  [engines('>=18'), '26', { 'node-version': 26 }],
+  [engines('>= 28.0.0'), '28', { 'node-version': 28 }],
+  [engines('>26'), '28', { 'node-version': 28 }],
+  [engines('^22 || ^24'), '24', { 'node-version': 24 }],
   [engines('>=18 <21'), '20', { 'node-version': 20 }],
   [engines('18 - 20'), '20', { 'node-version': 20 }],
   [engines('^18.18 || ^20.9.0'), '20', { 'node-version': 20 }],
@@ -174,15 +175,16 @@ test.each<[Files, string, object]>([
 
 const pnpmLock = (format: string): Files => ({ 'pnpm-lock.yaml': `lockfileVersion: ${format}\n# lockproof` });
 const YARN_4 = { 'yarn.lock': '__metadata:\n  version: 8\n# lockproof' };
+const COREPACK = ['npm install --global --force corepack', 'corepack enable'];
 const PNPM = ['pnpm install --frozen-lockfile', 'pnpm exec lockproof'];
 const BERRY = ['yarn install --immutable', 'yarn run lockproof'];
 
 test.each<[Files, string[]]>([
-  [{ ...pnpmLock("'9.0'"), 'package.json': { packageManager: 'pnpm@9.1.0' } }, ['corepack enable', ...PNPM]],
   [
-    { ...pnpmLock("'9.0'"), 'package.json': { packageManager: 'pnpm@9.1.0' }, '.nvmrc': '26' },
-    ['npm install --global --force corepack', 'corepack enable', ...PNPM],
+    { ...pnpmLock("'9.0'"), 'package.json': { packageManager: 'pnpm@9.1.0' }, '.nvmrc': '24' },
+    ['corepack enable', ...PNPM],
   ],
+  [{ ...pnpmLock("'9.0'"), 'package.json': { packageManager: 'pnpm@9.1.0' } }, [...COREPACK, ...PNPM]],
   [
     { ...pnpmLock("'9.0'"), 'node_modules/.modules.yaml': 'packageManager: pnpm@9.15.4\n' },
     ['npm install --global pnpm@9.15.4', ...PNPM],
@@ -197,12 +199,9 @@ test.each<[Files, string[]]>([
   ],
   [pnpmLock("'9.0'"), ['npm install --global pnpm@10', ...PNPM]],
   [pnpmLock("'6.0'"), ['npm install --global pnpm@8', ...PNPM]],
-  [
-    { 'yarn.lock': '# lockproof' },
-    ['corepack enable', 'yarn install --frozen-lockfile', 'yarn run lockproof'],
-  ],
-  [YARN_4, ['corepack enable', 'corepack install --global yarn@4', ...BERRY]],
-  [{ ...YARN_4, '.yarnrc.yml': 'yarnPath: .yarn/releases/yarn.cjs' }, ['corepack enable', ...BERRY]],
+  [{ 'yarn.lock': '# lockproof' }, [...COREPACK, 'yarn install --frozen-lockfile', 'yarn run lockproof']],
+  [YARN_4, [...COREPACK, 'corepack install --global yarn@4', ...BERRY]],
+  [{ ...YARN_4, '.yarnrc.yml': 'yarnPath: .yarn/releases/yarn.cjs' }, [...COREPACK, ...BERRY]],
   [
     { 'bun.lock': 'lockproof', 'package.json': { packageManager: 'bun@1.2.3' } },
     ['npm install --global bun@1.2.3', 'bun install --frozen-lockfile', 'bun run lockproof'],

@@ -11,10 +11,10 @@ export interface NodeVersion {
   readonly file?: string;
 }
 
-const DEFAULT_MAJOR = 22;
-/** The lines that Lockproof runs on, in the order in which a range is tried. */
-const MAJORS = [DEFAULT_MAJOR, 24, 26, 20, 25, 28, 27];
-/** From `engines` of our own package. Later lines have no minimum. */
+const DEFAULT_MAJOR = 26;
+/** In the order in which a range is tried. Older lines are kept, because the job also installs the project's own packages. */
+const MAJORS = [DEFAULT_MAJOR, 28, 27, 24, 22, 20, 25];
+/** The oldest releases that ESLint and oxc-parser run on. Later lines have no minimum. */
 const MIN_MINORS: Readonly<Partial<Record<number, number>>> = { 20: 19, 22: 13 };
 
 /** The files that `actions/setup-node` reads too. */
