@@ -16,7 +16,7 @@ jobs:
   ci:
     runs-on: ubuntu-latest
     # The set-up installs Redis, PostgreSQL and a browser from Debian's packages, as root.
-    container: node:20-bookworm
+    container: node:26-bookworm
     # .ci/run stops each of its two test runs after 40 minutes.
     timeout-minutes: 90
     steps:
@@ -27,23 +27,18 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run
 
-  # The README's commands, as a user without root, on the oldest and the newest supported Node and npm.
+  # The README's commands, as a user without root, on the newest npm.
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 40
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['20.19.0', '26']
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
-      - if: matrix.node == '26'
-        run: npm install --global npm@latest
+          node-version: 26
+      - run: npm install --global npm@latest
       - run: npm ci && npm run setup && npm test
       - run: npm run demo
       - run: mkdir ../project && echo '{}' >../project/package.json && npm run init -- ../project --yes

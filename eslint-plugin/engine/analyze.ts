@@ -34,7 +34,7 @@ const STANDALONE_HOST: Host = { path: '', resolve: () => null, names: NO_NAMES }
  */
 export function analyze(
   program: Program,
-  host: Host = STANDALONE_HOST,
+  host = STANDALONE_HOST,
   earlier?: AnalysisResult,
   observer?: Observer,
 ): AnalysisResult {

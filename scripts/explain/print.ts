@@ -32,7 +32,7 @@ const PLUMBING = /(?:^|\/)(?:budget|collector|draft|execute|key-on-path|path|mem
 const MAX_FRAMES = 3;
 
 /** The innermost functions of the plugin on a stack, as `checkExpiry (engine/checkers/ends/expiry.ts) < …`. */
-export function printCallers({ stack = '' }: Error = new Error()): string {
+export function printCallers({ stack = '' } = new Error()): string {
   const [inPlugin = ''] = /(?:\n(?!.*scripts.explain).*)+/.exec(stack) ?? [];
   return [...inPlugin.matchAll(FRAME)]
     .flatMap(([, name, folder = 'src/', file = '']) =>

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-export const SEED: string = process.env.SEED ?? '1';
+export const SEED = process.env.SEED ?? '1';
 
 /** A number in [0, 1) that depends only on the seed and the labels, so that a new case leaves the other choices alone. */
 export const drawWith = (seed: string, ...labels: string[]): number =>

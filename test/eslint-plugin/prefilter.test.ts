@@ -1,7 +1,7 @@
 /** The gate loses nothing: where it closes, no rule has anything to say. */
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
 import { plugin } from './plugin.js';
@@ -26,8 +26,8 @@ const quiet = fc
   .tuple(program, fc.constantFrom(...NAMES), fc.boolean())
   .map(([code, name, acquires]) => (acquires ? code : code.replaceAll(LINES, '')).replaceAll(/lock/gi, name));
 
-test('a program that the gate closes on has no report when it is opened', () => {
-  fc.assert(
+test('a program that the gate closes on has no report when it is opened', async () => {
+  await fc.assert(
     fc.property(quiet, (code) => {
       fc.pre(!mayContainLock(code));
       expect(reports(code, OPEN)).toEqual([]);

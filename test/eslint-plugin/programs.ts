@@ -1,5 +1,5 @@
 /** Random programs made of lock fragments. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const client = fc.constantFrom(
   'redis',

@@ -1,7 +1,7 @@
 /** Any program made of lock fragments: no crash, fixes converge within two passes, what comes out parses. */
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { join } from 'node:path';
 import { root } from './lint.js';
@@ -29,8 +29,8 @@ const RUNS = process.env.FULL ? { numRuns: 300 } : { numRuns: 10, seed: Number(p
 /** Only stops a hanging test. A program takes about a second on an idle core. */
 const timeout = 600_000 + RUNS.numRuns * 3_000;
 
-test('no crash, no syntax error, and a fixed point after two passes of fixes', { timeout }, () => {
-  fc.assert(
+test('no crash, no syntax error, and a fixed point after two passes of fixes', { timeout }, async () => {
+  await fc.assert(
     fc.property(program, (code) => {
       fc.pre(listSyntaxErrors(code).length === 0);
       const once = verify(code, true);
@@ -43,8 +43,8 @@ test('no crash, no syntax error, and a fixed point after two passes of fixes', {
   );
 });
 
-test('every suggestion of any program parses', { timeout }, () => {
-  fc.assert(
+test('every suggestion of any program parses', { timeout }, async () => {
+  await fc.assert(
     fc.property(program, (code) => {
       for (const message of verify(code, false).messages) {
         for (const { fix } of message.suggestions ?? []) {

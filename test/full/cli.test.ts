@@ -1,5 +1,5 @@
 /** The packed command in users' projects: every command that the READMEs show, and locks of other libraries. */
-import { execFile, type ExecFileException } from 'node:child_process';
+import { execFile, type ExecException } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,7 +53,7 @@ function run(cwd: string, command: string): Promise<Ended> {
     // What is installed for the whole machine stays in the test's folder.
     const npm = { npm_config_prefix: join(folder, 'global') };
     const env = { ...process.env, ...npm, LC_ALL: 'C', CI: '', VITEST: undefined };
-    execFile(program, args, { cwd, env }, (error: ExecFileException | null, stdout, stderr) => {
+    execFile(program, args, { cwd, env }, (error: ExecException | null, stdout, stderr) => {
       resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr });
     });
   });

@@ -87,8 +87,7 @@ test('a pnpm workspace', async () => {
     'packages/shop/lock.ts': SOURCES.TypeScript[2],
     'eslint.config.mjs': block('flat'),
   });
-  // The last one that Node 20 runs.
-  const pnpm = ['--yes', 'pnpm@10', 'add', '--workspace-root', '--save-dev'];
+  const pnpm = ['--yes', 'pnpm@12', 'add', '--workspace-root', '--save-dev'];
   await run('npx', [...pnpm, ...packed([...packages, 'eslint', 'lockproof'])], { cwd: path });
   expect(await findings(path)).toEqual(FOUND);
 });

@@ -47,8 +47,7 @@ beforeAll(async () => {
   plugin = await pack('eslint-plugin', folder);
   const tools = join(folder, 'tools');
   writeProject(tools, 'module', {});
-  // The last pnpm that Node 20 runs.
-  await install(tools, ['pnpm@10', '@yarnpkg/cli-dist@4']);
+  await install(tools, ['pnpm@12', '@yarnpkg/cli-dist@4']);
   // Yarn does not read npm's configuration.
   const registry = new URL((await run('npm', ['config', 'get', 'registry'], { cwd: tools })).stdout);
   env = {

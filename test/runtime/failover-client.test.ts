@@ -1,6 +1,6 @@
 /** The failover clients of node-redis 6.4, which forward each command to one of several databases. */
 import { acquireLease, withLock, type RedisClient } from 'lockproof';
-import * as redis6 from 'redis-6';
+import * as redis6 from 'redis';
 import { expect, onTestFinished, test } from 'vitest';
 import { hear } from '../support/hear.js';
 import { ownRedis } from '../support/redis.js';

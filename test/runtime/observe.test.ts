@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
 import { observe, startRedisServer, type ForeignLockError, type RedisServer } from 'lockproof/testing';
-import { createClient as createClient5, createClientPool } from 'redis';
+import { createClient as createClient5, createClientPool } from 'redis-5';
 import { createClient as createClient4 } from 'redis-4';
-import { createClient as createClient6 } from 'redis-6';
+import { createClient as createClient6 } from 'redis';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { until } from '../support/until.js';
 

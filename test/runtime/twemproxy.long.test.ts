@@ -26,7 +26,12 @@ const proxy = spawn('nutcracker', ['-c', 'proxy.yml', '-a', '127.0.0.1', '-s', S
   cwd: folder,
   stdio: 'ignore',
 });
-const redis = new Redis(`redis://${listen}`, { enableReadyCheck: false, disableClientInfo: true });
+// twemproxy closes the connection on HELLO, with which ioredis 6 asks for RESP3.
+const redis = new Redis(`redis://${listen}`, {
+  protocol: 2,
+  enableReadyCheck: false,
+  disableClientInfo: true,
+});
 // The client reconnects until the proxy listens.
 await new Promise((resolve) => redis.on('error', () => undefined).once('ready', resolve));
 

@@ -1,13 +1,13 @@
 /** Every client library, version and topology that the runtime supports: the one table of the contract test. */
 import { Redis as UpstashRedis } from '@upstash/redis';
 import { GlideClient, GlideClusterClient, Logger } from '@valkey/valkey-glide';
-import * as ioredis5 from 'ioredis';
-import * as ioredis6 from 'ioredis-6';
+import * as ioredis5 from 'ioredis-5';
+import * as ioredis6 from 'ioredis';
 import * as iovalkey from 'iovalkey';
 import type { RedisClient } from 'lockproof';
-import * as redis5 from 'redis';
+import * as redis5 from 'redis-5';
 import * as redis4 from 'redis-4';
-import * as redis6 from 'redis-6';
+import * as redis6 from 'redis';
 import { BunShaped } from './bun-shaped.js';
 import { SENTINEL_GROUP, type TopologyName } from './topologies.js';
 import { startUpstashFront } from './upstash-front.js';

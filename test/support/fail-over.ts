@@ -5,7 +5,7 @@ import type { Redis } from 'ioredis';
 export async function stopReplication(primary: Redis, replica: Redis): Promise<void> {
   // It tries again and again, under a name that the primary does not know.
   await replica.config('SET', 'masteruser', 'nobody', 'masterauth', 'none');
-  await primary.client('KILL', 'TYPE', 'replica');
+  await primary.client('KILL', 'TYPE', 'REPLICA');
 }
 
 /**

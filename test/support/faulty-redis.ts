@@ -23,7 +23,7 @@ export function useFaultyRedis(): FaultyRedis {
   let ends: (() => void)[] = [];
   const faulty = {} as FaultyRedis;
   Object.assign(faulty, {
-    async connect(options: RedisOptions = {}) {
+    async connect(options: Omit<RedisOptions, 'replyMapping'> = {}) {
       const redis = new Redis(faulty.proxy.url, options);
       redis.on('error', () => undefined);
       // Without an offline queue nothing is sent before.

@@ -18,7 +18,7 @@ export async function ownRedis(): Promise<OwnRedis> {
     redis.disconnect();
     await server.stop();
   });
-  const connect = (options: RedisOptions = {}): Redis => {
+  const connect = (options: Omit<RedisOptions, 'replyMapping'> = {}): Redis => {
     const client = new Redis(server.url, options);
     onTestFinished(() => {
       client.disconnect();

@@ -297,7 +297,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
 ];
 
 /** The source of a regular expression that matches the name of any library. */
-export const LIBRARY_NAMES: string = LIBRARIES.map(({ name }) => name.replaceAll('.', '\\.')).join('|');
+export const LIBRARY_NAMES = LIBRARIES.map(({ name }) => name.replaceAll('.', '\\.')).join('|');
 
 /** The packages whose behaviour depends on their major version. */
 export const VERSIONED_LIBRARIES: readonly string[] = LIBRARIES.flatMap(({ name, missing, replaces }) =>

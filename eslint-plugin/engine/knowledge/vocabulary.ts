@@ -43,7 +43,7 @@ export const hasLockWord: NameTest = (name) =>
   (hasLockNoun(name) || hasLockVerb(name)) && !hasLockoutWord(name);
 
 /** The other uses of SET NX: deduplication, throttling, one-time codes and presence. */
-export const isMarkerWord: NameTest = words(
+export const isMarkerWord = words(
   'de ?dup\\w*|suppress\\w*|idempot\\w*|replay|nonces?|seen|notified|processed|(?<!lock )once',
   'cool ?downs?|throttl\\w+|debounc\\w+|rate ?limit\\w*|window',
   'otp|verification|resend|sms|captcha|online|presence',
@@ -60,7 +60,7 @@ const isLockPhrase = words('^(?:locks?|mutex)|(?:locks?|mutex|lease|leader)(?: k
 export const hasLockSegment: NameTest = (pattern) => !!pattern?.split(/[:*/]/).some(isLockPhrase);
 
 /** A variable that holds a lock's key or a part of it, such as `lockName`, but not `lockPeriod`. */
-export const isLockKeyPart: NameTest = words(
+export const isLockKeyPart = words(
   `(?:${LOCK_NOUN})(?:$|.* (?:keys?|names?|id|prefix|suffix|path|resource))`,
 );
 
@@ -70,41 +70,41 @@ export const isKeyBuilderName: NameTest = (name) => endsWithKey(name) || isLockK
 const endsWithKey = words('key(?: (?:for|of)\\b.*)?$');
 
 /** A variable that holds an acquired lock, such as `existingLock`, but not `lockKey`. */
-export const isLockName: NameTest = words('(?:lock|lease|mutex|handle)$');
+export const isLockName = words('(?:lock|lease|mutex|handle)$');
 
-export const isTokenName: NameTest = words('^(?:token|owner|holder)(?: ?id)?$', 'lock (?:token|id|value)$');
+export const isTokenName = words('^(?:token|owner|holder)(?: ?id)?$', 'lock (?:token|id|value)$');
 
 /** A value that may identify one acquisition or one process, as opposed to a business entity. */
-export const isOwnerName: NameTest = words(
+export const isOwnerName = words(
   '\\w*(?:token|uuid|value)s?|nonce|secret|random|identifier|identity|correlation|trace(?:id)?',
   'owner\\w*|holder|locker|lease|(?:locked|acquired|claimed|held) ?by',
   '(?:instance|worker|processor|consumer|runner|executor|server|replica|master|machine)(?:id)?',
   '(?:lock|node|pod|process|request|run|execution) ?id|pod ?name',
 );
 
-export const isBusinessName: NameTest = words('(?:\\w*id|key|no|\\w*name|code)$|num(?:ber)?|email|user');
+export const isBusinessName = words('(?:\\w*id|key|no|\\w*name|code)$|num(?:ber)?|email|user');
 
 /** Somebody who can own a hold, or the id of anything, such as a cart. */
-export const isPartyName: NameTest = words(
+export const isPartyName = words(
   'user|owner|holder|customer|client|buyer|guest|member|player|account|session|socket|agent|e?mail|phone',
   'u?id$',
 );
 
-export const isTimeName: NameTest = words('(?:time(?:stamp)?|now|date)$');
+export const isTimeName = words('(?:time(?:stamp)?|now|date)$');
 
-export const isDurationName: NameTest = words('(?:time ?out|ttl|get property|to millis)$');
+export const isDurationName = words('(?:time ?out|ttl|get property|to millis)$');
 
-export const isBusyWord: NameTest = words(
+export const isBusyWord = words(
   'busy|running|processing|executing|syncing|refreshing|generating',
   'in ?(?:progress|flight)|single ?flight',
 );
 
-export const isHeartbeatWord: NameTest = words('heart ?beats?|(?:keep)?alive|last ?(?:seen|active)');
+export const isHeartbeatWord = words('heart ?beats?|(?:keep)?alive|last ?(?:seen|active)');
 
 /** A key that records a state, such as `thread:7:locked`. */
-export const isLockedState: NameTest = words('locked$');
+export const isLockedState = words('locked$');
 
-export const isClientName: NameTest = words('\\w*(?:redis|valkey|cache|client|kv|store)\\w*', 'rdb');
+export const isClientName = words('\\w*(?:redis|valkey|cache|client|kv|store)\\w*', 'rdb');
 
 // Functions
 
@@ -115,13 +115,13 @@ const hasAcquireWord = words(
 
 export const isAcquireName: NameTest = (name) => hasAcquireWord(name) || /^__a?enter__$/.test(name ?? '');
 
-export const isReleaseName: NameTest = words(
+export const isReleaseName = words(
   'released?|unlock|relinquish|resign|^un .*lock$',
   '^(?:free|drop|give|yield|leave|done|unset)|^(?:a?exit|close|dispose)$',
   `(?:del|delete|remove|clear|end|finish|stop|clean ?up) (?:.* )?${LOCK}`,
 );
 
-export const isRenewName: NameTest = words(
+export const isRenewName = words(
   'extend|renew(?:al|er)?|refresh|prolong|touch|p?expire',
   '(?:heart)?beat|keep ?alive|watch ?dog',
 );
@@ -132,21 +132,19 @@ const startsWithAcquireVerb = words('^(?:try|acquire|lock)');
 export const isLockFunctionName: NameTest = (name) => startsWithAcquireVerb(name) && isLockKeyName(name);
 
 /** A function that says by its name that it can be refused, unlike `lockAccount`. */
-export const isAttemptName: NameTest = words('^(?:try|ac?quire|obtain)');
+export const isAttemptName = words('^(?:try|ac?quire|obtain)');
 
 /** A function whose only job is to release. */
-export const isUnlockName: NameTest = words('^(?:unlock|release (?:redis |distributed )?lock)$');
+export const isUnlockName = words('^(?:unlock|release (?:redis |distributed )?lock)$');
 
 /** A function that runs a callback under a lock. */
-export const isWithLockName: NameTest = words('^(?:(?:run )?with (?:.* )?lock|using)$');
+export const isWithLockName = words('^(?:(?:run )?with (?:.* )?lock|using)$');
 
 /** Names that are taken for an acquire or a release when the function's code cannot be read. */
-export const isWrapperAcquireName: NameTest = words(
+export const isWrapperAcquireName = words(
   '^(?:(?:try|acquire|obtain|take|claim) (?:.* )?lock|lock(?: key)?|acquire)$',
 );
-export const isWrapperReleaseName: NameTest = words(
-  '^(?:(?:release|free|drop) (?:.* )?lock|release)$|^unlock',
-);
+export const isWrapperReleaseName = words('^(?:(?:release|free|drop) (?:.* )?lock|release)$|^unlock');
 
 /** The roles within a module that is known to implement a lock. There, a prefix is enough, and an exact name is preferred. */
 export const LOCK_API_NAMES: Readonly<
@@ -172,7 +170,7 @@ export const isStartAndEnd = (first: string, second: string): boolean =>
   isStartName(first) && isEndName(second);
 
 /** A request that gives a hold up, or the state in which it leaves its record. */
-export const isCancellationName: NameTest = words(
+export const isCancellationName = words(
   'cancel\\w*|abandon\\w*|abort\\w*|expir(?:e[ds]?|y|ation)|time[d]? ?out|sweep\\w*|reap\\w*|clean\\w*|purge|stale',
   'release[ds]?|un(?:lock|hold|reserve|select|claim|assign)\\w*|deselect|free[d]?|available|give (?:up|back)|drop|leave|vacate',
   'delete|remove|clear|reset|discard|withdraw|revoke|reject\\w*|declin\\w+|refund\\w*|void|fail\\w*|roll ?back|undo',
@@ -180,42 +178,42 @@ export const isCancellationName: NameTest = words(
 );
 
 /** A request that turns a hold into what it was taken for. */
-export const isCompletionName: NameTest = words(
+export const isCompletionName = words(
   'confirm\\w*|pay|paid|check ?out|book(?:ed)?|buy|purchase[d]?|sell|sold|complete[d]?|finali[sz]e|commit|settle|redeem',
 );
 
 /** A function that throws unless its check holds. */
-export const isValidationName: NameTest = words(
+export const isValidationName = words(
   '^(?:assert|ensure|require|validate|verify|check)',
   'or (?:throw|fail)$',
 );
 
-export const isStopName: NameTest = words('stop|shut ?down|destroy|step down|abdicate|quit|^end$');
+export const isStopName = words('stop|shut ?down|destroy|step down|abdicate|quit|^end$');
 
-export const isFailureName: NameTest = words('fail\\w*|errors?|roll ?back|abort\\w*|cancel\\w*|retry');
+export const isFailureName = words('fail\\w*|errors?|roll ?back|abort\\w*|cancel\\w*|retry');
 
-export const isFailureHandlerName: NameTest = words('^(?:fall ?back|on (?:error|fail(?:ure|ed)?))$');
+export const isFailureHandlerName = words('^(?:fall ?back|on (?:error|fail(?:ure|ed)?))$');
 
-export const isShutdownName: NameTest = words('^(?:clean ?up|destroy)$');
+export const isShutdownName = words('^(?:clean ?up|destroy)$');
 
-export const isSendName: NameTest = words('(?:re)?send\\w*|e?mail\\w*|sms');
+export const isSendName = words('(?:re)?send\\w*|e?mail\\w*|sms');
 
 /** A pass-through such as a cache service's `del(key)`, which serves any key. */
-export const isGenericName: NameTest = words(
+export const isGenericName = words(
   '^(?:redis|cache|kv|safe)? ?' +
     '(?:del|delete|remove|unlink|clear|invalidate|evict|p? ?expire(?: ?at)?|set ?(?:expir.+|ttl)|flush|destroy|purge|reset|forget|bust|touch|consume)' +
     '(?: from)? ?(?:keys?|cache|redis|many|all|(?:by )?pattern|by prefix)?(?: async)?$',
 );
 
-export const isStoringName: NameTest = words('^(?:add|put|put if absent|save|write|touch)$');
+export const isStoringName = words('^(?:add|put|put if absent|save|write|touch)$');
 
 // Deliberate releases
 
 /** A function that takes a lock from its holder. */
-export const isTakeoverName: NameTest = words(TAKEOVER);
+export const isTakeoverName = words(TAKEOVER);
 
 /** A takeover, or maintenance such as `purgeStaleLocks`. */
-export const isForcedName: NameTest = words(
+export const isForcedName = words(
   TAKEOVER,
   'orphan\\w*|reset|purge|flush\\w*|stale|expired|pattern|prefix|(?<!release )all$|clean ?up(?!.*lock)',
 );
@@ -231,13 +229,13 @@ export function withoutWordsOf(lockNames: string, name: string): string {
     .join(' ');
 }
 
-export const isForceFlag: NameTest = words('^(?:forced?|flush)');
+export const isForceFlag = words('^(?:forced?|flush)');
 
-export const isBulkReleaseName: NameTest = words('^(?:clear|release|remove|delete) all');
+export const isBulkReleaseName = words('^(?:clear|release|remove|delete) all');
 
-export const isBreakName: NameTest = words('^(?:clear|break)');
+export const isBreakName = words('^(?:clear|break)');
 
-export const isRemovalName: NameTest = words('^(?:del|delete|remove|destroy)');
+export const isRemovalName = words('^(?:del|delete|remove|destroy)');
 
 const deletesEntity = words('^(?:delete|destroy|evict) (?!.*holds?\\b)\\w+');
 
@@ -249,7 +247,7 @@ export const isSweepName: NameTest = (name) =>
 export const OWNER_SUFFIX = 'IfOwner';
 
 /** A value that a user presents once. */
-export const isSecretName: NameTest = words('code|pin|secret|token|state|challenge|hash|password');
+export const isSecretName = words('code|pin|secret|token|state|challenge|hash|password');
 
 /** Methods that hand a job or a message to another request. */
 export const isSendingName = words(
@@ -257,10 +255,10 @@ export const isSendingName = words(
 );
 
 /** True for a function that counts, such as `countUsers`, `estimatedSize` or Redis's `llen`. */
-export const isCountName: NameTest = words('^count', '(?:count|length|size|total|[hlx]len|[sz]card)$');
+export const isCountName = words('^count', '(?:count|length|size|total|[hlx]len|[sz]card)$');
 
 /** True for a function whose product outlives the call, such as `enqueue`, `createSandbox` or `startSession`. */
-export const createsLastingThing: NameTest = words(
+export const createsLastingThing = words(
   '^(?:add|set)$',
   '^(?:create|launch|provision|start)',
   'enqueue\\w*|schedule\\w*',

@@ -97,7 +97,7 @@ function usesPrettier(folder: string): boolean {
   const manifest = jsonAt(join(folder, 'package.json'))?.json;
   return (
     [manifest, manifest?.dependencies, manifest?.devDependencies].some(
-      (each) => 'prettier' in Object(each),
+      (each) => 'prettier' in (Object(each) as object),
     ) || namesIn(folder).some((name) => /^(?:\.prettierrc|prettier\.config\.)/.test(name))
   );
 }

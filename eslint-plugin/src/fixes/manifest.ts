@@ -27,7 +27,7 @@ export function isRuntimeInProduction(path: string): boolean {
   const [manifest] = manifestsAbove(path);
   if (!manifest) return false;
   const { dependencies, workspaces } = manifest.json;
-  if (RUNTIME in Object(dependencies)) return true;
+  if (RUNTIME in (Object(dependencies) as object)) return true;
   const installed = Array.isArray(workspaces) && realPath(join(manifest.path, '../node_modules', RUNTIME));
   return (
     !!installed &&
@@ -84,4 +84,4 @@ export function mayLackRandomUuid(file: SourceFile): boolean {
 
 /** Cloudflare Workers have a global `crypto`, and `node:crypto` only behind a flag. */
 export const targetsEdge = (path: string): boolean =>
-  'wrangler' in Object(manifestsAbove(path)[0]?.json.devDependencies);
+  'wrangler' in (Object(manifestsAbove(path)[0]?.json.devDependencies) as object);

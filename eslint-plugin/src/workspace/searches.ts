@@ -10,7 +10,7 @@ import { containsWords, hashWords, hasWord, readWords, type Words } from './word
 const MAX_SEARCHES = 20_000;
 /** Larger generated files count as empty: a few committed bundles would match every search. */
 const MAX_GENERATED_BYTES = 100_000;
-const NO_WORDS: Words = readWords(new Uint8Array());
+const NO_WORDS = readWords(new Uint8Array());
 
 export interface SearchScope {
   /** Stays the same while files come and go. */

@@ -12,7 +12,7 @@ export const findRepository = (folder: string): string | null =>
   ancestorsOf(folder).find((ancestor) => existsSync(join(ancestor, '.git'))) ?? null;
 
 /** A relative path with forward slashes, as reports and stored files spell it. */
-export const relativePath = (path: string, from: string = process.cwd()): string =>
+export const relativePath = (path: string, from = process.cwd()): string =>
   relative(from, path).replaceAll(sep, '/');
 
 /** Null if the file does not exist. */

@@ -14,7 +14,7 @@ import { isInWorkspace, PNPM_WORKSPACE } from './workspaces.js';
  * @param from a file or folder of the project
  * @returns the URL to import; null if it is not installed
  */
-export function findPackage(name: string, from: string = process.cwd()): string | null {
+export function findPackage(name: string, from = process.cwd()): string | null {
   return tryOrNull(() => pathToFileURL(createRequire(join(resolve(from), 'here.js')).resolve(name)).href);
 }
 

@@ -36,8 +36,7 @@ export class Signals {
   hold(): void {
     this.#holds++;
     for (const signal of STOP_SIGNALS)
-      if (!process.listeners(signal).includes(this.#listener as () => void))
-        process.on(signal, this.#listener);
+      if (!process.listeners(signal).includes(this.#listener)) process.on(signal, this.#listener);
   }
 
   /** Delivers the signals that have come meanwhile, which would be lost with their listener. */

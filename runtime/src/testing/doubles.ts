@@ -91,7 +91,7 @@ const refuseScript = (): never =>
  */
 export function answerLockScripts<T extends object>(double: T, options: AnswerOptions = {}): T {
   const target: unknown =
-    typeof double === 'function' ? (double as { prototype?: unknown }).prototype : double;
+    typeof (double as object) === 'function' ? (double as { prototype?: unknown }).prototype : double;
   if (typeof target !== 'object' || target === null)
     return wrongType(`double must be an object or a class, got ${show(double)}`);
   const own = (target as Double).eval;

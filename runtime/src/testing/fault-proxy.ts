@@ -71,7 +71,7 @@ function forward(from: Socket, to: Socket, direction: Direction, receives: (data
     const receivedAt = monotonicMs();
     before = before.then(() => direction.passes(receivedAt)).then(act);
   };
-  from.on('data', (data) => {
+  from.on('data', (data: Buffer) => {
     if (!receives(data)) return;
     next(() => {
       if (to.writable) to.write(data);

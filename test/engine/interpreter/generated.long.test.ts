@@ -1,6 +1,6 @@
 /** Whatever a program does: when the interpreter knows an answer, it is that of Node. Where it has to branch, one path is. */
 import { parse } from 'espree';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
 import { program } from './program.js';
@@ -32,7 +32,7 @@ const withNodeWording = (ours: Outcome, real: Outcome): Outcome =>
 test('any program logs what it logs in Node, and little stays unknown', { timeout: 600_000 }, async () => {
   let known = 0;
   await fc.assert(
-    fc.asyncProperty(program, async (code) => {
+    fc.property(program, async (code) => {
       const tree: unknown = parse(code, { range: true, ecmaVersion: 'latest' });
       const ours = interpret(tree as Program);
       // It counts as unknown.

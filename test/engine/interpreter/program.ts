@@ -2,16 +2,18 @@
  * Small programs that never fail to parse and always end. Each function has the same few variables, so that any statement fits
  * anywhere: numbers `a` and `b`, a text `s`, a list `l`, an object `o`, and a list of functions `fns`.
  */
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Joins pieces of source text with what is generated: `` code`if (${condition}) ${block}` `` */
-const code = (texts: TemplateStringsArray, ...parts: readonly Arbitrary<unknown>[]): Arbitrary<string> =>
-  fc.tuple(...parts).map((made) => String.raw({ raw: texts }, ...made));
+const code = (
+  texts: TemplateStringsArray,
+  ...parts: readonly fc.Arbitrary<unknown>[]
+): fc.Arbitrary<string> => fc.tuple(...parts).map((made) => String.raw({ raw: texts }, ...made));
 
 type Kinds = Record<'number' | 'text' | 'list' | 'object' | 'condition' | 'any', string>;
 
 /** @param mayCall may they call the function `plain`? */
-function expressions(mayCall: boolean): { [Kind in keyof Kinds]: Arbitrary<string> } {
+function expressions(mayCall: boolean): { [Kind in keyof Kinds]: fc.Arbitrary<string> } {
   const depth = { maxDepth: 3, depthIdentifier: fc.createDepthIdentifier() };
   const small = fc.integer({ min: -3, max: 9 }).map((n) => (n < 0 ? `(${n})` : String(n)));
   const word = fc.constantFrom("''", "'a'", "'lock:7'", "'7'", "'x,y'");
@@ -102,9 +104,9 @@ interface Level {
   readonly depth: number;
 }
 
-function statements({ mayCall, mayWait, inLoop, depth }: Level): Arbitrary<string> {
+function statements({ mayCall, mayWait, inLoop, depth }: Level): fc.Arbitrary<string> {
   const { number, text, list, object, condition, any } = expressions(mayCall);
-  const block = (change: Partial<Level> = {}): Arbitrary<string> =>
+  const block = (change: Partial<Level> = {}): fc.Arbitrary<string> =>
     statements({ mayCall, mayWait, inLoop, depth: depth - 1, ...change }).map((inside) => `{ ${inside} }`);
   const simple = [
     code`log(${any});`,
@@ -163,7 +165,7 @@ function statements({ mayCall, mayWait, inLoop, depth }: Level): Arbitrary<strin
 const VARIABLES = `let a = x, b = 2, s = 'text', l = [3, 1], o = { n: 1, t: 'o' }; const fns = [];`;
 
 /** A program with a function `main` that logs what it does. */
-export const program: Arbitrary<string> = code`
+export const program = code`
 const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms, ms));
 async function* ticks(n) { try { while (n-- > 0) { await wait(3); yield n; } } finally { log('ticked'); } }
 class Lost extends Error { name = 'Lost'; }

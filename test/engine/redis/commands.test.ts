@@ -1,5 +1,5 @@
 /** The simulated Redis answers as a real one, and keeps the same keys. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ownRedis } from '../../support/redis.js';
 import { compared, KEYS, programOf, runForReal, simulate, type Step } from './run-both.js';
@@ -49,7 +49,7 @@ describe('the simulated Redis is like a real one', () => {
           maxLength: 10,
         },
       );
-      await fc.assert(fc.asyncProperty(steps, expectSame), RUNS);
+      await fc.assert(fc.property(steps, expectSame), RUNS);
     },
     LONG,
   );
@@ -66,7 +66,7 @@ describe('the simulated Redis is like a real one', () => {
           ...between,
           { multi },
         ]);
-      await fc.assert(fc.asyncProperty(steps, expectSame), RUNS);
+      await fc.assert(fc.property(steps, expectSame), RUNS);
     },
     LONG,
   );

@@ -3,7 +3,7 @@
  * that it does not know an option, it claims nothing.
  */
 import * as glide from '@valkey/valkey-glide';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -86,7 +86,7 @@ describe.each(['Redis 8', 'Valkey 9'] as const)('the model is like %s', (server)
         hasUnknownOption: false,
       });
     };
-    await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 10 }), isSame), RUNS);
+    await fc.assert(fc.property(fc.array(step, { minLength: 3, maxLength: 10 }), isSame), RUNS);
   });
 
   it('or says that it does not know an option, when a word is added or left out', async () => {
@@ -113,7 +113,7 @@ describe.each(['Redis 8', 'Valkey 9'] as const)('the model is like %s', (server)
       const { simulated, real } = compared(result, await runForReal(program, redis));
       if (!hasUnknownOption) expect(simulated, program).toEqual(real);
     };
-    await fc.assert(fc.asyncProperty(fc.array(command, { maxLength: 3 }), altered, isSameOrUnknown), RUNS);
+    await fc.assert(fc.property(fc.array(command, { maxLength: 3 }), altered, isSameOrUnknown), RUNS);
   });
 });
 

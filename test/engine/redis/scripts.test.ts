@@ -1,5 +1,5 @@
 /** Lock scripts do the same on the simulated Redis as on a real one, whoever holds the lock. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ownRedis } from '../../support/redis.js';
 import { compared, programOf, runForReal, simulate, type Step } from './run-both.js';
@@ -87,7 +87,7 @@ describe('lock scripts', () => {
         .tuple(before, fc.array(script, { minLength: 1, maxLength: 4 }))
         .map((parts) => parts.flat());
       await fc.assert(
-        fc.asyncProperty(steps, (all) => expectSame(all)),
+        fc.property(steps, (all) => expectSame(all)),
         RUNS,
       );
     },

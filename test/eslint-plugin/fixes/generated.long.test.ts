@@ -1,6 +1,6 @@
 /** Generated locks, run on a real Redis before and after their fixes. `PROGRAMS=5000 SEED=2` gives more and other ones. */
 import { randomInt } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createClient } from 'redis';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ownRedis } from '../../support/redis.js';
@@ -38,7 +38,7 @@ async function fixAndRun(chosen: Traits, options: FixOptions): Promise<Fixed> {
 
 test('no fix or suggestion changes behaviour or hides the race', { timeout: numRuns * 9_000 }, async () => {
   const completed: boolean[] = [];
-  for (const chosen of fc.sample(fc.noBias(traits), { numRuns, seed })) {
+  for (const chosen of await fc.sample(fc.noBias(traits), { numRuns, seed })) {
     const fixed = await fixAndRun(chosen, { apply: chosen.suggestions ? 'alternative' : 'safe' });
     if (chosen.isSplit && !chosen.suggestions) await fixAndRun(chosen, { singleFile: true });
     if (chosen.reader === 'none') completed.push(fixed.applied.length > 0 && fixed.left.length === 0);

@@ -3,7 +3,7 @@
  * shares no code with the fixer or the engine. `PROGRAMS=1000 SEED=2` gives more and other ones.
  */
 import { randomInt } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ownRedis } from '../../support/redis.js';
 import { fixProject, type Files, type Fixed } from './fix-project.js';
@@ -23,7 +23,7 @@ const { server, redis } = await ownRedis();
 const compare = ({ trap }: Traits, versions: Versions): Promise<string[]> =>
   listDifferences(versions, { url: server.url, redis }, { isLeader: isLeader(trap) });
 
-const sample = fc.sample(fc.noBias(fc.tuple(...ROUND.map(traitsWith))), {
+const sample = await fc.sample(fc.noBias(fc.tuple(...ROUND.map(traitsWith))), {
   seed,
   numRuns: Math.ceil(size / ROUND.length),
 });

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ESLint, type Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { createProject, type Finding, type Lock, type Project } from 'eslint-plugin-lockproof/project';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED } from '../../../scripts/quality/draw.js';
 import { isInShare } from '../../support/share.js';
@@ -28,9 +28,9 @@ const golden = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
   .filter(([, text]) => /^\S+\.[cm]?[jt]sx?:\d+ .*: (?:un)?safe /m.test(text))
   .map(([name, text]) => [name, readCase(text).files] as const);
 
-const generated = fc
-  .sample(fc.noBias(traits), { numRuns: process.env.FULL ? 200 : 3, seed: Number(SEED) })
-  .map((chosen) => [JSON.stringify(chosen), writeProject(chosen)] as const);
+const generated = (
+  await fc.sample(fc.noBias(traits), { numRuns: process.env.FULL ? 200 : 3, seed: Number(SEED) })
+).map((chosen) => [JSON.stringify(chosen), writeProject(chosen)] as const);
 
 function open(given: Files) {
   const files = { 'package.json': manifest(true), ...given };

@@ -1,6 +1,6 @@
 /** Each static query ends: it is memoized, or it spends a budget. Steps are counted, so nothing here depends on time. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { lint } from '../lint.js';
 import type { Files } from './judge.js';
@@ -36,7 +36,7 @@ describe('the work grows at most quadratically', () => {
     // Size 1 has no room for a cycle, which adds the same cost at any size. Here the second of two parts closes one.
     const withCycle = await countSteps(make(2, (limit) => 1 % limit));
     const fixedCost = Math.max(2 * (await countSteps(make(1, () => 0))), withCycle);
-    const grows = fc.asyncProperty(fc.noBias(choices), async (numbers) => {
+    const grows = fc.property(fc.noBias(choices), async (numbers) => {
       const measure = (size: number): Promise<number> => {
         let next = 0;
         return countSteps(make(size, (limit) => (numbers[next++ % numbers.length] ?? 0) % limit));

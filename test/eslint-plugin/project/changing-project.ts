@@ -1,7 +1,7 @@
 /** A project whose files each have several versions, chosen so that a change in one file alters the results of others. */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CLIENT, CORRECT, WRONG } from './support.js';
 
 const PLAIN = 'export const size = () => 20;';

@@ -1,5 +1,5 @@
 /** One configuration, which gives the same findings with and without ESLint. */
-import Ajv from 'ajv';
+import { Ajv } from 'ajv';
 import { Linter } from 'eslint';
 import { buildConfigSchema, ConfigError } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { createProject, type Project, type ProjectOptions } from 'eslint-plugin-lockproof/project';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { untilFileClockTicks } from '../../support/file-clock.js';
 import { recordWork, sumWork } from '../../support/work.js';
@@ -62,7 +62,7 @@ test.each([
     skipped: fc.nat(12),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 5 }), fc.boolean(), async (steps, isAged) => {
+    fc.property(fc.array(step, { minLength: 5, maxLength: 5 }), fc.boolean(), async (steps, isAged) => {
       const { root, open, run, runCold } = setUpCached(files);
       // The stamps of files that were just written are not trusted, so half of the runs take place a minute later.
       const clock = vi

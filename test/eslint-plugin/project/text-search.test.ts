@@ -1,5 +1,5 @@
 /** The fast paths over all files agree with their plain definitions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compilePatterns } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
 import vendor from '../../../eslint-plugin/dist/support/vendor.cjs';
@@ -8,10 +8,10 @@ import { hashWords, hasWord, readWords } from '../../../eslint-plugin/dist/works
 const joined = (pieces: readonly string[], maxLength: number): fc.Arbitrary<string> =>
   fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength }).map((parts) => parts.join(''));
 
-test('ignore patterns match as they do in the library alone', () => {
+test('ignore patterns match as they do in the library alone', async () => {
   const pattern = joined(['a', 'b', '.b', '/', '*', '**', '?', '!', '#', ' ', '[ab]', '\\#', '\\ '], 5);
   const names = fc.array(joined(['a', 'b', '.b', '#', ' '], 2), { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pattern, { maxLength: 2 }), names, fc.boolean(), (patterns, parts, isFolder) => {
       const path = parts.join('/') + (isFolder ? '/' : '');
       const { ignored, unignored } = vendor.ignore()({ ignoreCase: false }).add(patterns).test(path);
@@ -22,9 +22,9 @@ test('ignore patterns match as they do in the library alone', () => {
   );
 });
 
-test("a file's words are its runs of letters and digits", () => {
+test("a file's words are its runs of letters and digits", async () => {
   const word = joined(['a', 'B', '1'], 3);
-  fc.assert(
+  await fc.assert(
     fc.property(joined(['a', 'B', '1', ' ', '_', '锁'], 200), word, (text, wanted) => {
       const [hash = 0] = hashWords(wanted);
       expect(hasWord(readWords(Buffer.from(text)), hash)).toBe(text.split(/[^aB1]/).includes(wanted));

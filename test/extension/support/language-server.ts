@@ -30,7 +30,6 @@ import {
 import { StatusNotification, type StatusParams } from '../../../extension/src/protocol/messages.js';
 import type { Settings } from '../../../extension/src/protocol/settings.js';
 import { until } from '../../support/until.js';
-import { INHERITED_COMPILER_FLAGS } from '../../support/v8-flags.js';
 import { OpenDocument } from './open-document.js';
 
 export const BUNDLE = resolve(import.meta.dirname, '../../../extension/dist/server.js');
@@ -82,8 +81,7 @@ export class LanguageServer {
 
   private constructor({ bundle = BUNDLE, nodeArguments = [], env, settings = {} }: Options) {
     this.settings = settings;
-    const flags = [...INHERITED_COMPILER_FLAGS, ...nodeArguments];
-    this.process = spawn(process.execPath, [...flags, bundle, '--stdio'], {
+    this.process = spawn(process.execPath, [...nodeArguments, bundle, '--stdio'], {
       stdio: ['pipe', 'pipe', 'inherit'],
       env: env ?? process.env,
     });

@@ -1,7 +1,7 @@
 /** A baseline accepts the locks that it has recorded and no others, however the project changes afterwards. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { format } from 'prettier';
 import { describe, expect, test } from 'vitest';
 import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.js';
@@ -288,7 +288,7 @@ const FIRST_SEED = Number(process.env.SEED ?? 1);
 const SEEDS = Array.from({ length: process.env.FULL ? 12 : 1 }, (_, index) => FIRST_SEED + index);
 
 test.each(SEEDS)('check and ESLint fail exactly when a racing lock was added (seed %i)', async (seed) => {
-  const draws = fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: 500 });
+  const draws = await fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: 500 });
   const random = (): number => (draws.pop() ?? 0) / 1000;
   const shuffle = <T>(items: readonly T[]): T[] =>
     items

@@ -1,8 +1,8 @@
 /** The cache as `check` and ESLint use it. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyChange, applyChange, INITIAL_FILES } from '../../eslint-plugin/project/changing-project.js';
 import { blindLock, CLIENT } from '../../eslint-plugin/project/support.js';
@@ -63,7 +63,7 @@ import plugin from 'eslint-plugin-lockproof';
 subscribe('lockproof:work', ({ path, runs }) => runs && console.error(path));
 export default [plugin.configs[process.env.PRESET], { settings: { lockproof: { cache: process.env.CACHE === 'true' } } }];`;
 
-test('ESLint analyses nothing again for suppressed reports in a fresh checkout, but --fix repairs them', () => {
+test('ESLint analyses nothing again for suppressed reports in a fresh checkout, but plans their fixes for --fix', () => {
   const cwd = project(LINTER, { 'dock.js': INITIAL_FILES['dock.js'] ?? '', 'eslint.config.mjs': CONFIG });
   const lint = (...args: string[]) =>
     spawnSync(process.execPath, [...ESLINT, ...args], {
@@ -76,13 +76,16 @@ test('ESLint analyses nothing again for suppressed reports in a fresh checkout, 
   lint();
   writeFileSync(suppressions, readFileSync(suppressions));
   expect(lint()).toMatchObject({ status: 0, stderr: '' });
+  // ESLint 10.17 skips the fixes of suppressed rules. Older versions apply them, so the report has to carry one.
+  expect(JSON.parse(lint('--fix', '--format', 'json').stdout)).toHaveProperty('0.suppressedMessages.0.fix');
+  rmSync(suppressions);
   lint('--fix');
   expect(readFileSync(source, 'utf8')).not.toContain('redis.del(');
 });
 
 test.each(['recommended', 'ci'])(
   'after any changes, ESLint with %s reports what it does without the cache',
-  (preset) => {
+  async (preset) => {
     const cwd = project(LINTER, { ...INITIAL_FILES, 'eslint.config.mjs': CONFIG });
     const lint = (cache: boolean) =>
       spawnSync(process.execPath, [...ESLINT, '--format', 'json'], {
@@ -100,7 +103,7 @@ test.each(['recommended', 'ci'])(
       numRuns: Number(process.env.PROGRAMS ?? (process.env.FULL ? 50 : 2)),
       seed: Number(process.env.SEED ?? preset.length),
     };
-    for (const change of fc.sample(anyChange, sample)) {
+    for (const change of await fc.sample(anyChange, sample)) {
       applyChange(cwd, change);
       expect(JSON.parse(lint(true).stdout), JSON.stringify(change)).toEqual(JSON.parse(lint(false).stdout));
     }

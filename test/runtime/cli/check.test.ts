@@ -1,8 +1,8 @@
 /** `lockproof check` lints a project that has no ESLint config. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import Ajv from 'ajv';
-import draft04 from 'ajv/lib/refs/json-schema-draft-04.json' with { type: 'json' };
+import draft04 from 'ajv-draft-04';
+import formats from 'ajv-formats';
 import { expect, test } from 'vitest';
 import { readSarifSchema } from '../../../scripts/setup/sarif-schema.js';
 import { check, lockproof, lockproofHere, type CheckJson } from './lockproof.js';
@@ -185,7 +185,7 @@ test('SARIF fits its schema, with paths from the root of the repository', async 
     runs: { tool: object; results: { ruleId: string; locations: unknown[] }[] }[];
   };
 
-  const ajv = new Ajv({ schemaId: 'id', meta: false }).addMetaSchema(draft04);
+  const ajv = formats.default(new draft04.default({ strict: false, unicodeRegExp: false }));
   expect(ajv.validate(readSarifSchema(), sarif) || ajv.errors).toBe(true);
 
   expect(JSON.stringify(sarif.runs[0]?.tool)).not.toMatch(/file:|\]\(/);

@@ -4,7 +4,7 @@ import { Terminal, widthOf, wrapped } from '../../../runtime/src/cli/terminal.js
 
 test('a colour terminal gets our styles, and no escape sequence of the user', () => {
   const screen = Object.assign(new PassThrough(), { isTTY: true, hasColors: () => true });
-  const terminal = new Terminal(false, screen as unknown as NodeJS.WriteStream);
+  const terminal = new Terminal(false, screen);
   terminal.say(`${terminal.styled('red', 'a\u001B[31m')}\rb`);
   expect(String(screen.read())).toBe('\u001B[31ma\\u001b[31m\u001B[39m\\u000db\n');
   expect(widthOf(terminal.styled('red', '锁e\u0301'))).toBe(3);

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readMarkdown } from '../../support/markdown.js';
 
-export const root: string = join(import.meta.dirname, '../../..');
+export const root = join(import.meta.dirname, '../../..');
 const EXAMPLES = readdirSync(join(root, 'examples'), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => `examples/${name}`);

@@ -96,7 +96,9 @@ function extendCommandTimeout(): void {
   const start = globalThis.setTimeout;
   const spy = vi
     .spyOn(globalThis, 'setTimeout')
-    .mockImplementation((fn, ms, ...args) => start(fn, ms === COMMAND_TIMEOUT_MS + 1 ? 30_000 : ms, ...args));
+    .mockImplementation((fn, ms, ...args: unknown[]) =>
+      start(fn, ms === COMMAND_TIMEOUT_MS + 1 ? 30_000 : ms, ...args),
+    );
   onTestFinished(() => {
     spy.mockRestore();
   });

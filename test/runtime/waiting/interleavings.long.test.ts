@@ -23,8 +23,8 @@ const chance = (part: number): boolean => Math.random() < part;
 
 /** The faults that waiters can meet. */
 const mishaps = [
-  () => redis.client('KILL', 'TYPE', 'pubsub'),
-  () => redis.client('KILL', 'TYPE', 'normal', 'SKIPME', 'yes'),
+  () => redis.client('KILL', 'TYPE', 'PUBSUB'),
+  () => redis.call('CLIENT', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes'),
   () => redis.script('FLUSH'),
   () => redis.del(KEYS.map((key) => `${key}{${key}}:lockproof:v3:queue`)),
   () => redis.client('PAUSE', 20),

@@ -47,7 +47,9 @@ const isLong = (arg: Value): boolean => arg.kind === 'constant' && Number(arg.va
 /** True for `NaN.slice()` and `[].trim()`. Libraries may add other methods to strings and arrays. */
 export function lacksMethod(self: Value, name: string): boolean {
   if (self.kind === 'list') return !self.open && name in String.prototype && !(name in Array.prototype);
-  return self.kind === 'constant' && typeof self.value !== 'string' && !(name in Object(self.value));
+  return (
+    self.kind === 'constant' && typeof self.value !== 'string' && !(name in (Object(self.value) as object))
+  );
 }
 
 export function stringMethod(self: Value, name: string): Method | undefined {

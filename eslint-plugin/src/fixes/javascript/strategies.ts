@@ -85,7 +85,7 @@ function startAttempt(request: LockAttempt['request']): LockAttempt {
       ? findCheck(file, lock, node, located.relatedCall.call, located.finding)
       : null;
   });
-  const fallbackUser = lazy(() => (finding && !caller ? findFallbackUser(file, finding) : null) ?? null);
+  const fallbackUser = lazy(() => (finding && !caller ? findFallbackUser(file, finding) : null));
   return { request, check, fallbackUser };
 }
 

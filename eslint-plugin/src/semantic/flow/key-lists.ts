@@ -50,7 +50,7 @@ function findOperand(made: Node): Node | null {
   }
   if (isInvocation(made) && copiesList(made)) return made.arguments[0] ?? null;
   return made.type === 'CallExpression' && ADDS_NO_ELEMENT.test(calleeName(made) ?? '')
-    ? (calledOn(made) ?? null)
+    ? calledOn(made)
     : null;
 }
 

@@ -21,7 +21,7 @@ import {
 import { functionsAmong, select, targetOf, valuesOf, type Definition } from './definitions.js';
 import { invocationOf } from '../syntax/functions.js';
 import { memoize } from '../memoize.js';
-import { DISPATCH, PROJECT, type Reach } from '../reach.js';
+import { DISPATCH, PROJECT } from '../reach.js';
 import { nodesIn, searchPrograms } from '../sources.js';
 import { matching } from '../../workspace/text-facts.js';
 
@@ -56,7 +56,7 @@ export function mayRunNamesake(call: CallExpression, fn: FunctionNode): boolean 
 }
 
 /** The objects on which a call of a method may find its code. A smaller reach than `DISPATCH` gives a part of them for less work. */
-export function receiversOf(receiver: Node, name: string, reach: Reach = DISPATCH): Definition[] {
+export function receiversOf(receiver: Node, name: string, reach = DISPATCH): Definition[] {
   const values = valuesOf(receiver, reach);
   // An interface or an abstract method has no code. The classes that implement it are among the other values.
   const isContract = ({ node }: Definition): boolean => !!node && listSignatures(node, name).length > 0;

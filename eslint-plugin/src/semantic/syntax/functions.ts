@@ -145,9 +145,7 @@ export function listOfItem(name: Node): Node | null {
 }
 
 const listOfCallback = ({ parent }: FunctionNode): Node | null =>
-  parent.type === 'CallExpression' && VISITS_ITEMS.test(calleeName(parent) ?? '')
-    ? (calledOn(parent) ?? null)
-    : null;
+  parent.type === 'CallExpression' && VISITS_ITEMS.test(calleeName(parent) ?? '') ? calledOn(parent) : null;
 
 /**
  * The function that sends a key, apart from a promise's executor, from the callback of `pool.use((client) => client.del(key))`, and from

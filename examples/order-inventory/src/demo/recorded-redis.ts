@@ -30,7 +30,12 @@ export class RecordedRedis extends Redis {
    * @param options as for `Redis`; connect before the first command, since a queued one is sent, and recorded, twice
    * @param log gets every command that names a key, in the order of sending
    */
-  constructor(url: string, options: RedisOptions & { keyPrefix: string }, who: string, log: Exchange[]) {
+  constructor(
+    url: string,
+    options: Omit<RedisOptions, 'replyMapping'> & { keyPrefix: string },
+    who: string,
+    log: Exchange[],
+  ) {
     super(url, options);
     this.#who = who;
     this.#log = log;

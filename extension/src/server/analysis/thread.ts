@@ -189,7 +189,7 @@ export class AnalysisThread {
       if (reply !== 'interrupted' && 'progress' in reply) this.#noteProgress(reply.progress);
       else this.#finish(reply);
     });
-    worker.on('error', (error) => {
+    worker.on('error', (error: Error) => {
       if (this.#worker === worker) this.#recover(error.message);
     });
     return worker;

@@ -1,5 +1,4 @@
 /** Fits V8's collector and compiler to a run of `check`. */
-import { availableParallelism } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -9,9 +8,6 @@ export function tuneV8(): void {
   setFlagsFromString('--heap-growing-percent=40');
   // The analyser has many warm functions and few hot ones, so inlining costs the compiler more time than it saves.
   setFlagsFromString('--no-turbo-inlining');
-  // Node 20 optimises functions sooner than a short run repays, unless another core does it. Later versions do not have this flag.
-  if (process.versions.node.startsWith('20.') && availableParallelism() === 1)
-    setFlagsFromString('--interrupt-budget=1500000');
 }
 
 const LARGE_HEAP_BYTES = 350 * 2 ** 20;

@@ -121,7 +121,7 @@ class Program {
   private async enter(): Promise<Work> {
     let finish: (result: string) => void = () => undefined;
     const finished = new Promise((resolve) => (finish = resolve));
-    let result: Promise<unknown> = finished;
+    let result = finished;
     await new Promise<void>((entered) => {
       result = this.run(() => (entered(), finished)).finally(entered);
     });

@@ -1,5 +1,5 @@
 /** Combines layouts, values, releases, renewals, other uses of the key, clients and module systems into small projects. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { manifest, type Files } from '../fix-project.js';
 import { LAYOUTS, type Parts } from './layouts.js';
 

@@ -1,6 +1,6 @@
 /** Combines one trap with the layouts, values, releases, clients and wrappers that the fixer supports. */
 import { transformSync } from 'esbuild';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { manifest, type Files } from '../fix-project.js';
 import { LAYOUTS, type Parts } from '../generator/layouts.js';
 import { indent } from '../generator/programs.js';

@@ -95,7 +95,7 @@ function requestHandler({ isHandler }: ForcedOverlap): 'overlaps' | null {
 function requestScopedClass(run: ForcedOverlap): Caveat | null {
   const [owner, withOwnObject] = [classOf(run.call.self), assumeOwnObject(run)];
   const scope = owner && withOwnObject && findRequestScope(owner);
-  return scope === 'objectPerRequest' ? withOwnObject : (scope ?? null);
+  return scope === 'objectPerRequest' ? withOwnObject : scope;
 }
 
 /** An elector acquires and renews on behalf of its process, not of a request. */

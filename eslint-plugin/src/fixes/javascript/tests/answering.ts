@@ -90,7 +90,7 @@ export function isAnswering(member: Member, use: ChangedUse): boolean {
 /** Tests may also import a development dependency. */
 export const mayImportHelper = (double: Node): boolean =>
   mayImportRuntime(fileOf(double)) ||
-  manifestsAbove(fileOf(double).path).some(({ json }) => RUNTIME in Object(json.devDependencies));
+  manifestsAbove(fileOf(double).path).some(({ json }) => RUNTIME in (Object(json.devDependencies) as object));
 
 const mayUpdate = (double: Node): boolean => mayImportHelper(double) && !isUsedByApplication(double);
 

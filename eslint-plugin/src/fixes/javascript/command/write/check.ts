@@ -15,7 +15,7 @@ import { replyNode } from '../../../../semantic/redis/commands.js';
 import { widenTest } from '../../../../semantic/flow/reply-uses.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { onlyStatementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { Node, TSESTree } from '../../../../support/types.js';
+import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { removeWithComments, removeWithNote } from '../../text/comments.js';
 import {
@@ -159,7 +159,7 @@ function assumeSuccess(reply: Node, success: string): DraftEdit[] {
 export function recordLossInGuard({ branch, test, expectsMismatch }: Guard, warning: string): DraftEdit[] {
   if (branch.type !== 'IfStatement' || branch.test !== test.node) return [];
   if (expectsMismatch || handlesLoss(branch, test.isPositive)) return [];
-  const lost: TSESTree.Statement | null = test.isPositive ? branch.alternate : branch.consequent;
+  const lost = test.isPositive ? branch.alternate : branch.consequent;
   const hasBraces = branch.consequent.type === 'BlockStatement';
   if (!lost) return [append(branch, hasBraces ? block(' else', warning) : lines('', `else ${warning}`))];
   if (lost.type !== 'BlockStatement') return [replaceStatement(lost, lines(warning, textOf(lost)))];
