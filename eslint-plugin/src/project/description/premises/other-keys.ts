@@ -10,7 +10,9 @@ import { isConcatenation, traceValue, type Flow } from '../../../semantic/flow/t
 import { PROJECT } from '../../../semantic/reach.js';
 import { libraryOf } from '../../../semantic/redis/clients.js';
 import { nodesOfType, searchPrograms } from '../../../semantic/sources.js';
+import type { CallStack } from '../../../semantic/strings/evaluate.js';
 import { calledOn, calleeName, stringValue } from '../../../semantic/syntax/ast.js';
+import { getOrInsert } from '../../../support/groups.js';
 import { escapeRegExp } from '../../../support/regexp.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { matching } from '../../../workspace/text-facts.js';
@@ -39,6 +41,10 @@ export function listUsesOfLikeKeys(acquire: Site, lock: FileLock, changesValue: 
   const [key, wrappers] = wholeKeyOf(acquire.use);
   const callers = chainOf(acquire).slice(0, -1).reverse();
   const patterns = listPatterns(key, [...wrappers, ...callers.map(({ call }) => call)]);
+  // The key of each caller of a helper leads to the helper's commands, whose patterns are those of all callers again.
+  const byKey = new Map<Node, string[]>();
+  const patternsOf = (node: Node, stack: CallStack): string[] =>
+    stack.length > 0 ? listPatterns(node, stack) : getOrInsert(byKey, node, () => listPatterns(node));
   const found = [...new Set(patterns)]
     .filter((own) => /\p{L}/u.test(own))
     .flatMap((own) => {
@@ -50,10 +56,10 @@ export function listUsesOfLikeKeys(acquire: Site, lock: FileLock, changesValue: 
       return [...wider, ...listed].flatMap((flow): JavaScriptUse | Objection | [] => {
         const use = readSink({ ...flow, isDistinctive: true }, lock, []);
         if (!use) return [];
-        if (typeof use !== 'string') return listPatterns(...wholeKeyOf(use)).some(isLike) ? use : [];
+        if (typeof use !== 'string') return patternsOf(...wholeKeyOf(use)).some(isLike) ? use : [];
         const { node, stack } = flow.source;
         const isLost = listed.includes(flow) && isConcatenation(node);
-        return isLost && listPatterns(node, stack).some(isLike) ? { at: node } : [];
+        return isLost && patternsOf(node, stack).some(isLike) ? { at: node } : [];
       });
     });
   const uses = found.filter((one) => 'role' in one);
