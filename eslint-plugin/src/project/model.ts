@@ -125,6 +125,8 @@ export class ProjectModel implements Model {
   }
 
   parse(path: string): SourceFile | Error {
+    // A search through parsed files can be long, and neither parses nor runs anything.
+    this.checkCancelled();
     const reads = new Set<Read>();
     const file =
       this.adopted?.path === path
@@ -198,11 +200,16 @@ export class ProjectModel implements Model {
     const { reads, files } = (this.plan = outer ?? { reads: new Set<Read>(), files: new Set<OpenFile>() });
     try {
       this.sharePlanReads(file);
-      return track(reads, plan);
-    } finally {
-      this.plan = outer;
+      const result = track(reads, plan);
       // Nested reads would make each later plan of the file walk through all earlier ones.
       for (const read of outer ? [] : flatten(reads)) for (const { planReads } of files) planReads.add(read);
+      return result;
+    } catch (error) {
+      // A full heap cancels a plan, and then has no room for a copy of the reads in each file.
+      if (!outer) for (const { planReads } of files) planReads.add(reads);
+      throw error;
+    } finally {
+      this.plan = outer;
     }
   }
 

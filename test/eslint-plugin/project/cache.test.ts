@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { CancelledError } from 'eslint-plugin-lockproof/project';
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { markRead } from 'lockproof-engine/reads';
 import { once } from '../../../eslint-plugin/dist/support/once.js';
 import { Cache } from '../../../eslint-plugin/dist/workspace/cache.js';
@@ -77,6 +77,27 @@ test.each([0, 1, 2])('a request that is cancelled at poll %i leaves no partial r
     CancelledError,
   );
   expect(await findings('load.js')).toEqual(['4 fixedValue']);
+});
+
+test('a plan that is cancelled early or late leaves the next plan whole', async () => {
+  const open = async () => {
+    const { project, summarize } = setUp({ 'a.js': WRONG });
+    const [finding] = (await summarize('a.js')).findings;
+    assert(finding);
+    return async (isCancelled?: () => boolean) => {
+      const fix = await project.planFix(finding, { isCancelled });
+      return 'files' in fix ? fix.files.flatMap(({ edits }) => edits) : [];
+    };
+  };
+  let polls = 0;
+  const whole = await (await open())(() => ++polls < 0);
+  expect(whole).not.toEqual([]);
+  for (const stop of [0, polls >> 1, polls - 1]) {
+    const plan = await open();
+    let count = 0;
+    await expect(plan(() => count++ >= stop)).rejects.toThrow(CancelledError);
+    expect(await plan()).toEqual(whole);
+  }
 });
 
 test('a full cache evicts the least recently used entries', () => {

@@ -140,3 +140,31 @@ export default [{}];`;
   expect(code).toBe(2);
   expect(readFileSync(join(cwd, 'job0.js'), 'utf8')).toBe(WRONG);
 });
+
+test.runIf(process.env.FULL)(
+  'a heap that fills up during a plan over 300 callers gets that error too',
+  async () => {
+    const helper = `import { Redis } from 'ioredis';
+const redis = new Redis();
+export const lock = async (key) => (await redis.set(key, '1', 'EX', 30, 'NX')) === 'OK';
+export async function unlock(key) { await redis.del(key); }`;
+    const callers = Array.from(
+      { length: 300 },
+      (_, index) =>
+        [
+          `crane${index}.js`,
+          `import { lock, unlock } from './locks.js';
+export async function lift${index}(id, crane) {
+  const key = \`crane${index}:lock:\${id}\`;
+  if (!(await lock(key))) return;
+  try { await crane.lift(id); } finally { await unlock(key); }
+}`,
+        ] as const,
+    );
+    const cwd = project([], { 'locks.js': helper, ...Object.fromEntries(callers) });
+    const env = { NODE_OPTIONS: '--max-old-space-size=96' };
+    const { code, stderr } = await lockproof(['check', '--no-cache', '--threads', '1'], { cwd, env });
+    expect(stderr).toContain("the analysis needs more than Node's heap of 96 MB");
+    expect(code).toBe(2);
+  },
+);
