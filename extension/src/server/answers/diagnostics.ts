@@ -1,5 +1,5 @@
 /** Converts findings to diagnostics, and selects them by position. */
-import { DiagnosticSeverity, type Diagnostic, type Position, type Range } from 'vscode-languageserver/node';
+import { DiagnosticSeverity, type Diagnostic, type Position, type Range } from 'vscode-languageserver-types';
 import type { FindingParams } from '../../protocol/messages.js';
 import { LOCKPROOF } from '../../protocol/names.js';
 import type { EditorFinding } from '../analysis/types.js';
