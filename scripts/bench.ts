@@ -8,6 +8,8 @@ interface Benchmark {
   readonly file: string;
   /** True if it compares with other packages, which are kept out of the workspace. */
   readonly needsRivals?: boolean;
+  /** The version of Node that its limit was set for. */
+  readonly node?: string;
 }
 
 const BENCHMARKS = new Map<string, Benchmark>([
@@ -18,7 +20,7 @@ const BENCHMARKS = new Map<string, Benchmark>([
   ['work:gate', { file: 'work-gate.ts' }],
   ['lint', { file: 'lint-large.ts' }],
   ['lint:peers', { file: 'lint.mjs', needsRivals: true }],
-  ['lint:gate', { file: 'gate.mjs' }],
+  ['lint:gate', { file: 'gate.mjs', node: '20.20.2' }],
   ['locks', { file: 'locks.mjs' }],
   ['editor', { file: 'editor.mjs' }],
   ['editor:soak', { file: 'editor-soak.ts' }],
@@ -38,11 +40,12 @@ if (!benchmark) {
   process.exit(2);
 }
 
-const { file, needsRivals } = benchmark;
+const { file, needsRivals, node } = benchmark;
 await npm(root, 'run', 'build');
 if (needsRivals) await npm(root, 'install', '--prefix', 'test/bench', '--omit=peer', '--no-package-lock');
 const loader = file.endsWith('.ts') ? ['--import', 'tsx'] : [];
-const { status } = spawnSync(process.execPath, [...loader, join('test/bench', file), ...args], {
+const [program, ...runner] = node ? ['npx', '--yes', `node@${node}`] : [process.execPath];
+const { status } = spawnSync(program, [...runner, ...loader, join('test/bench', file), ...args], {
   cwd: root,
   stdio: 'inherit',
 });

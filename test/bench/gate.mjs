@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { median } from '../../scripts/median.mjs';
 import { LIMIT, measured, ruleRatio } from './measure.mjs';
 
-const CORPUS = ['@redis/client', 'ioredis', 'eslint/lib'];
+const CORPUS = ['redis-5/node_modules/@redis/client', 'ioredis-5', 'eslint/lib'];
 const ROUNDS = 5;
 
 const folders = CORPUS.map((name) => join(import.meta.dirname, '../../node_modules', name));
