@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { attempt } from '../workspace/errors.js';
 import { foldersAbove, join, namesIn, realPath } from '../workspace/files.js';
-import { jsonAt } from '../workspace/json.js';
+import { isObject, jsonAt } from '../workspace/json.js';
 import type { Edit, FileChange } from './result.js';
 
 interface Options {
@@ -97,7 +97,7 @@ function usesPrettier(folder: string): boolean {
   const manifest = jsonAt(join(folder, 'package.json'))?.json;
   return (
     [manifest, manifest?.dependencies, manifest?.devDependencies].some(
-      (each) => 'prettier' in (Object(each) as object),
+      (each) => isObject(each) && 'prettier' in each,
     ) || namesIn(folder).some((name) => /^(?:\.prettierrc|prettier\.config\.)/.test(name))
   );
 }

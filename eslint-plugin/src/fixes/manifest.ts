@@ -6,7 +6,7 @@ import { manifestsAbove, RUNTIME } from '../workspace/manifests.js';
 import { dependsOn } from '../workspace/packages.js';
 import { matching } from '../workspace/text-facts.js';
 
-/** The oldest major version in the runtime's `engines`. */
+/** The oldest major version that has every feature which the runtime uses. */
 const MIN_NODE_MAJOR = 20;
 
 export const supportsRuntime = (file: SourceFile): boolean => oldestNodeMajor(file) >= MIN_NODE_MAJOR;
@@ -27,7 +27,7 @@ export function isRuntimeInProduction(path: string): boolean {
   const [manifest] = manifestsAbove(path);
   if (!manifest) return false;
   const { dependencies, workspaces } = manifest.json;
-  if (RUNTIME in (Object(dependencies) as object)) return true;
+  if (isObject(dependencies) && RUNTIME in dependencies) return true;
   const installed = Array.isArray(workspaces) && realPath(join(manifest.path, '../node_modules', RUNTIME));
   return (
     !!installed &&
@@ -83,5 +83,7 @@ export function mayLackRandomUuid(file: SourceFile): boolean {
 }
 
 /** Cloudflare Workers have a global `crypto`, and `node:crypto` only behind a flag. */
-export const targetsEdge = (path: string): boolean =>
-  'wrangler' in (Object(manifestsAbove(path)[0]?.json.devDependencies) as object);
+export function targetsEdge(path: string): boolean {
+  const tools = manifestsAbove(path)[0]?.json.devDependencies;
+  return isObject(tools) && 'wrangler' in tools;
+}

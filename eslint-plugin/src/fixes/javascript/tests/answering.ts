@@ -14,6 +14,7 @@ import { statementOf } from '../../../semantic/syntax/statements.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { readsOfName, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import { isObject } from '../../../workspace/json.js';
 import { manifestsAbove, RUNTIME } from '../../../workspace/manifests.js';
 import { mayImportRuntime } from '../../manifest.js';
 import type { DraftEdit } from '../../plan/draft.js';
@@ -90,7 +91,9 @@ export function isAnswering(member: Member, use: ChangedUse): boolean {
 /** Tests may also import a development dependency. */
 export const mayImportHelper = (double: Node): boolean =>
   mayImportRuntime(fileOf(double)) ||
-  manifestsAbove(fileOf(double).path).some(({ json }) => RUNTIME in (Object(json.devDependencies) as object));
+  manifestsAbove(fileOf(double).path).some(
+    ({ json }) => isObject(json.devDependencies) && RUNTIME in json.devDependencies,
+  );
 
 const mayUpdate = (double: Node): boolean => mayImportHelper(double) && !isUsedByApplication(double);
 
