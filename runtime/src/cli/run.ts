@@ -44,7 +44,8 @@ export async function run(args: readonly string[], terminal: Terminal, life: Lif
     }
     if (!isCommand(name)) throw new Problem(texts.unknownCommand(name, formatCommand('--help')));
     const { command } = await COMMANDS[name]();
-    const options = { ...command.options, ...COMMON };
+    // The help lists the common options last, but a command's own declaration of one wins.
+    const options = { ...command.options, ...COMMON, ...command.options };
     const { paths, values } = readArguments(rest, options, texts);
     if (values.help === true) {
       terminal.say(commandHelp(name, options, texts, terminal));

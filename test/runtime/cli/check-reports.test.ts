@@ -74,5 +74,9 @@ test("the project's own output does not corrupt a format of JSON", async () => {
 test('the help shows one way to write a report', async () => {
   const { stdout } = await check(project([], {}), '--help');
   expect(stdout).toContain('--output-file FILE');
-  expect(stdout).not.toMatch(/--(?:sarif|gitlab)/);
+  expect(stdout).not.toMatch(/--(?:json|sarif|gitlab)/);
+});
+
+test('the help of a command without formats shows --json', async () => {
+  expect((await lockproof(['explain', '--help'])).stdout).toContain('--json');
 });

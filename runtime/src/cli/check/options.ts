@@ -1,6 +1,6 @@
 /** The flags of `lockproof check`. */
 import { availableParallelism } from 'node:os';
-import { Problem, type Call, type COMMON, type Options } from '../command.js';
+import { Problem, type Call, type Options } from '../command.js';
 import type { Trust } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
 import { ruleName } from './result.js';
@@ -35,13 +35,14 @@ export const FLAGS = {
   'no-baseline': { type: 'boolean' },
   'prune-baseline': { type: 'boolean' },
   'update-baseline': { type: 'boolean' },
+  json: { type: 'boolean', deprecated: true },
   sarif: { type: 'string', value: 'FILE', deprecated: true },
   gitlab: { type: 'string', value: 'FILE', deprecated: true },
   'no-cache': { type: 'boolean' },
   threads: { type: 'string', value: 'N' },
 } as const satisfies Options;
 
-type Flags = Call<Pick<typeof COMMON, 'json'> & typeof FLAGS>['values'];
+type Flags = Call<typeof FLAGS>['values'];
 
 interface Report {
   readonly format: Format;
