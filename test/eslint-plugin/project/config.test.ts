@@ -8,7 +8,8 @@ import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
 
 const RULE = 'lockproof/no-blind-release';
 const BLIND = ['error blindDelete'];
-const matchesSchema = new Ajv().compile(buildConfigSchema());
+// A rule's options may be left out of `[level, options]`, and Ajv would warn of that for each rule.
+const matchesSchema = new Ajv({ strictTuples: false }).compile(buildConfigSchema());
 
 /** A deduplication marker: it is deleted only after a failure. */
 const MARKER = `${CLIENT}export async function handle(id, work) {
