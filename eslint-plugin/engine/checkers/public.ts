@@ -20,9 +20,7 @@ export {
   listKeyHolders,
   listTokenArguments,
   listTokenHolders,
-  traceNewToken,
   type TokenHolder,
-  type TokenStep,
 } from './spares-successor/token-holders.js';
 export { needsRenewalToWrite } from './protection/unrenewed-lease.js';
 export { listUnmatchedReleases } from './result/homes.js';

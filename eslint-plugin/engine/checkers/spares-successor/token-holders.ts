@@ -1,6 +1,6 @@
 /** Where the function that acquires and releases a lock has the stored value, by the values of one run. */
 import { callsBelow, callStack } from '../../explore/call-stack.js';
-import { fresh, leavesOf, propertyIn, type Fresh, type Value } from '../../interpreter/values.js';
+import { propertyIn, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { sectionOf, type HeldKey } from '../section/traced-work.js';
@@ -15,12 +15,13 @@ export interface TokenHolder {
   readonly isLease?: boolean;
 }
 
-export const listTokenHolders = (key: HeldKey): TokenHolder[] => listHolders(key, key.keyState.value);
+export const listTokenHolders = (key: HeldKey): TokenHolder[] => listHolders(key, 'token');
 
 /** Lists what holds the lock's key, rather than its token. */
-export const listKeyHolders = (key: HeldKey): TokenHolder[] => listHolders(key, key.keyState.key);
+export const listKeyHolders = (key: HeldKey): TokenHolder[] => listHolders(key, 'key');
 
-function listHolders(key: HeldKey, wanted: Value): TokenHolder[] {
+function listHolders(key: HeldKey, member: 'key' | 'token'): TokenHolder[] {
+  const wanted = member === 'key' ? key.keyState.key : key.keyState.value;
   const { owner, release } = sectionOf(key);
   const { acquire } = key.keyState;
   const find = (node: Node, value: Value | undefined): TokenHolder[] => {
@@ -29,7 +30,7 @@ function listHolders(key: HeldKey, wanted: Value): TokenHolder[] {
     const properties = value?.kind === 'object' || value?.kind === 'function' ? [...value.properties] : [];
     return properties.flatMap(([property, part]): TokenHolder | [] => {
       if (part.id === wanted.id) return { node, property };
-      const isLease = acquire.library && propertyIn(part, 'token')?.id === wanted.id;
+      const isLease = acquire.library && propertyIn(part, member)?.id === wanted.id;
       return isLease ? { node, property, isLease } : [];
     });
   };
@@ -55,46 +56,6 @@ export const listTokenArguments = ({ keyState: { acquire, value: token } }: Held
 /** True if a part of the token is random. A batch may still use it for several keys. */
 export const hasRandomToken = (keyState: KeyState): boolean =>
   (['unique', 'random'] as const).some((source) => tokenSourcesOf(keyState).has(source));
-
-/** A call on the way to a lock's SET. */
-export interface TokenStep {
-  readonly call: Node;
-  /** Where the function around that call generates the token, or calls what does. Null if it is given the token. */
-  readonly generatedAt: number | null;
-}
-
-/**
- * Lists the calls from the SET up to the function that also releases. Null unless the token gets a random part while that function
- * runs, and no other key of the run stores that part.
- */
-export function traceNewToken(key: HeldKey): TokenStep[] | null {
-  const { keyState, baselineTrace } = key;
-  const { owner } = sectionOf(key);
-  if (!owner) return null;
-  const storedElsewhere = baselineTrace.server.keyStates
-    .filter(({ symbolicKey }) => symbolicKey !== keyState.symbolicKey)
-    .flatMap(({ value }) => leavesOf(value).map(({ id }) => id));
-  const part = leavesOf(keyState.value)
-    .filter(isNewAndRandom)
-    .find((leaf) => !storedElsewhere.includes(leaf.id) && offsetIn(owner.callPath, leaf) !== null);
-  if (!part) return null;
-  return [keyState.acquire, ...callsBelow(owner, keyState.acquire)].flatMap((step) => {
-    const caller = 'caller' in step ? step.caller : step.activation;
-    return step.site && caller ? { call: step.site, generatedAt: offsetIn(caller.callPath, part) } : [];
-  });
-}
-
-const isNewAndRandom = (leaf: Value): leaf is Fresh =>
-  leaf.kind === 'fresh' &&
-  (leaf.source === 'unique' || leaf.source === 'random') &&
-  leaf.guess?.kind !== 'fallback';
-
-/** A generated value is identified by its call path, which has the offset of each call within its caller. */
-function offsetIn(callPath: string, { id, source, created, by }: Fresh): number | null {
-  const prefix = fresh(source, callPath, created, by).id;
-  const match = id.startsWith(prefix) ? /^[>@](\d+)/.exec(id.slice(prefix.length)) : null;
-  return match && Number(match[1]);
-}
 
 /** True if a function on the way to a command has been given the key's token: as this argument, or as a property of it. */
 export function isGivenToken(

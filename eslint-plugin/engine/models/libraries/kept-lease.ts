@@ -1,39 +1,40 @@
 /** Models `trackLease` and `keepLease` of our runtime, which renew a lock that other code acquires and releases. */
+import { raise } from '../../interpreter/flow.js';
 import type { ExternalCall, Run } from '../../interpreter/run.js';
 import { NULL, UNDEFINED, type Value } from '../../interpreter/values.js';
 import type { LockLibrary } from '../../knowledge/libraries.js';
 import { once } from '../../memoize.js';
 import type { Command, KeyState, Server } from '../redis/server.js';
-import { Lease } from './lease.js';
+import { errorAt, Lease } from './lease.js';
 
 interface KeptLeases {
-  /** The latest key of each tracked token, by the token's id. */
-  readonly tracked: Map<string, Value>;
+  /** The ids of the tracked tokens. */
+  readonly tracked: Set<string>;
   /** The calls that started a renewal. The key is null if the request has not stored that token. */
   readonly started: (Pick<Command, 'activation' | 'eventIndex' | 'site'> & {
     readonly keyState: KeyState | null;
   })[];
 }
 
-export const keptLeasesOf = once<Run, KeptLeases>(() => ({ tracked: new Map(), started: [] }));
+export const keptLeasesOf = once<Run, KeptLeases>(() => ({ tracked: new Set(), started: [] }));
 
-export function trackLease({ args: [, key = NULL, token = NULL], scope }: ExternalCall): Value {
-  keptLeasesOf(scope.run).tracked.set(token.id, key);
+export function trackLease({ args: [, , token = NULL], scope }: ExternalCall): Value {
+  keptLeasesOf(scope.run).tracked.add(token.id);
   return UNDEFINED;
 }
 
 export function keepLease(server: Server, library: LockLibrary, call: ExternalCall): Lease | null {
   const { run, activation } = call.scope;
   const { tracked, started } = keptLeasesOf(run);
-  const [token = NULL, given = UNDEFINED] = call.args;
-  const named = given.id === UNDEFINED.id ? undefined : given;
-  const key =
-    tracked.get(token.id) ??
-    server.acquired.find(({ acquire, value }) => acquire.library === library.name && value.id === token.id)
-      ?.key;
-  if (!key) return null;
-  if (!named) tracked.delete(token.id);
-  const found = server.find(named ?? key);
+  const [token = NULL, key = UNDEFINED] = call.args;
+  // A helper that was refused may return neither.
+  if (run.isMissing(token)) return null;
+  if (key.id === UNDEFINED.id) raise(errorAt(call.site));
+  const isKnown =
+    tracked.has(token.id) ||
+    server.acquired.some(({ acquire, value }) => acquire.library === library.name && value.id === token.id);
+  if (!isKnown) return null;
+  const found = server.find(key);
   const keyState = found?.value.id === token.id ? found : null;
   started.push({ site: call.site, activation, keyState, eventIndex: run.events.length });
   if (!keyState) return null;

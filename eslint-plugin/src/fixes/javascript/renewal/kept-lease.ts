@@ -1,5 +1,5 @@
 /**
- * Renews a lock by its token. The acquire and the release stay as they are, in whichever helpers they live.
+ * Renews a lock by its token and key. The acquire and the release stay as they are, in whichever helpers they live.
  *
  *     if (!(await lock(key, token))) return;      if (!(await lock(key, token))) return;
  *                                                 const lease = keepLease(token, key, { maxHoldMs });
@@ -45,11 +45,11 @@ export function keepLease(
   const { start, end, releases } = matchExtent(section);
   if (set && !hasToken(section)) decline('needsToken', section.acquire);
   const name = names.declare(functionOf(start) ?? start, 'lease', 'lockLease');
-  const key = set && nameKey(section, set.key, start);
   const token = nameToken(section, start, names);
+  const key = nameKey(section, set?.key, start, names);
   const options = writeHoldLimit(section, start);
-  const rest = options.length > 0 ? [key ?? 'undefined', options] : [key ?? []].flat();
-  const keep = `${name} = ${writeCall(names.import(start, 'keepLease'), [token.code, ...rest])};`;
+  const args = [token.code, key.code, ...(options.length > 0 ? [options] : [])];
+  const keep = `${name} = ${writeCall(names.import(start, 'keepLease'), args)};`;
   const stop = `${name}?.letExpire();`;
   const inside = [
     ...writeChecks(checks, { name, isPresentAt: () => false }, names),
@@ -63,7 +63,7 @@ export function keepLease(
       : [insertBefore(end.attempt, declare()), insertBefore(start, keep)];
   const ended = 'last' in end ? writeWrap(end, stop, inside) : [...inside, insertBefore(end.cleanUp, stop)];
   return {
-    edits: [...(set?.edits ?? []), ...token.edits, ...started, ...ended],
+    edits: [...(set?.edits ?? []), ...key.edits, ...token.edits, ...started, ...ended],
     caveats: [...(set?.caveats ?? []), ...(token.isExposed ? [{ change: 'exposesToken' } as const] : [])],
   };
 }

@@ -16,8 +16,8 @@ export const RENEWAL_REASONS = {
     zh: '在这里检查会让工作停在两次写入之间，重试时第一次写入就会重复：如果工作可以在这里中止，请手动检查租约，否则请改用带条件的写入',
   },
   keyOutOfReach: {
-    en: 'another key may have the same token, and only the helper knows this one: make a new random token for each acquire, or pass the whole key',
-    zh: '其他键可能使用相同的令牌，而完整的键只有辅助函数知道：请为每次加锁新建随机令牌，或传入完整的键',
+    en: 'a renewal needs the whole key, and only the helper knows it: let this call take or return the key',
+    zh: '续期需要完整的键，而只有辅助函数知道它：请让这个调用接收或返回该键',
   },
   leaseOutOfReach: {
     en: 'the work has no variable with the stored value: let this call take or return the token',

@@ -1,14 +1,12 @@
-/** How the work names the value that its lock stores: by a variable, or by a property of its lock object or handle. */
+/** How the work names its lock's key and token: by a variable, or by a property of its lock object or handle. */
 import {
   listKeyHolders,
   listTokenArguments,
   listTokenHolders,
-  traceNewToken,
   type HeldKey,
   type TokenHolder,
-  type TokenStep,
 } from 'lockproof-engine';
-import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import { calledOn, functionOf, objectProperty, unwrap } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
@@ -17,7 +15,7 @@ import { resultsOf } from '../../../semantic/syntax/functions.js';
 import { holderOf, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, nodesIn } from '../../../semantic/sources.js';
 import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, variablesIn, writesOf } from '../../../semantic/syntax/variables.js';
+import { bindingOf } from '../../../semantic/syntax/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { findOwnShape, type Shape } from '../../../project/description/shapes.js';
@@ -36,7 +34,7 @@ import { isReadableAt, liftToOwner } from './operands.js';
 import { matchLeaseVariable } from './runtime-lease.js';
 
 interface TokenName {
-  /** The token itself, the object that has it, or the pattern that takes that object apart. */
+  /** The token or key itself, the object that has it, or the pattern that takes that object apart. */
   readonly node: Node;
   readonly property: string | null;
   /** True if the property holds a lease of the runtime. */
@@ -52,79 +50,79 @@ interface Holder {
 
 const quote = (node: Node): string => (node.type === 'Identifier' ? node.name : operandText(node));
 
+interface Spelling {
+  readonly code: string;
+  readonly edits: readonly DraftEdit[];
+  readonly isExposed: boolean;
+}
+
 /** @param place the start of the work */
-export function nameToken(
+export const nameToken = (section: WorkSection, place: Node, names: Names): Spelling =>
+  spellFirst(listTokenNames(section), 'token', section, place, names) ??
+  decline('leaseOutOfReach', section.acquire);
+
+/**
+ * The key is never spelled a second time: once the helper's spelling changed, `keepLease` would find no lock, and renew nothing.
+ * @param operand the key of a hand-written SET
+ */
+export const nameKey = (
   section: WorkSection,
+  operand: Node | undefined,
   place: Node,
   names: Names,
-): { code: string; edits: DraftEdit[]; isExposed: boolean } {
-  for (const name of listTokenNames(section)) {
+): Spelling =>
+  spellFirst(listKeyNames(section, operand), 'key', section, place, names) ??
+  decline('keyOutOfReach', section.acquire);
+
+function spellFirst(
+  candidates: Iterable<TokenName | null>,
+  member: 'key' | 'token',
+  { acquire }: WorkSection,
+  place: Node,
+  names: Names,
+): Spelling | null {
+  for (const name of candidates) {
     if (!name || !isReadableAt(name.node, place)) continue;
     const { node, property, isLease, exposure } = name;
     const edits = exposure?.write(names) ?? [];
     // The object may be missing unless the acquire is known to have succeeded.
-    let code = quote(node) + (property ? `${outcomeAt(place, section.acquire) ? '.' : '?.'}${property}` : '');
+    let code = quote(node) + (property ? `${outcomeAt(place, acquire) ? '.' : '?.'}${property}` : '');
     if (node.type === 'ObjectPattern' && property) {
-      code = names.declare(functionOf(node) ?? node, property, 'lockToken');
+      code = names.declare(functionOf(node) ?? node, property, member === 'key' ? 'lockKey' : 'lockToken');
       edits.push(
         insertIntoList(node.properties, Infinity, code === property ? code : `${property}: ${code}`),
       );
     }
-    return { code: isLease ? `${code}?.token` : code, edits, isExposed: !!exposure };
+    return { code: isLease ? `${code}?.${member}` : code, edits, isExposed: !!exposure };
   }
-  return decline('leaseOutOfReach', section.acquire);
+  return null;
 }
 
-/**
- * The key, as the work's function passes it to the acquire or the release. Even a random token may serve several keys, as the id of
- * a batch does. Null if only a helper knows the key and each acquire makes its own token, which then names the lock by itself.
- * @param operand the key of the SET
- */
-export function nameKey(section: WorkSection, operand: Node, place: Node): string | null {
+function* listKeyNames(section: WorkSection, operand: Node | undefined): Generator<TokenName | null> {
   const { key, acquire } = section;
+  const { library, written } = key.keyState.acquire;
+  // The model knows only the first key of a lease on several, and that one does not name the lease.
+  if (library && written.some(({ kind }) => kind === 'list')) return;
   const node = liftToOwner(section, operand);
-  if (node && isReadableAt(node, place)) return quote(node);
-  if (traceNewToken(key)?.some(isRepeatedForOtherKeys) === false) return null;
-  const holder = listKeyHolders(key).find((one) => one.property === null && isReadableAt(one.node, place));
-  return holder ? quote(holder.node) : decline('keyOutOfReach', acquire);
+  yield node && { node, property: null };
+  for (const holder of listKeyHolders(key))
+    yield matchVisible({ ...holder, ...describeHolder(holder.node, acquire) });
 }
 
-/**
- * True if a loop or a callback repeats the call with one token and other arguments. A retry passes the same ones.
- *
- *     for (const id of ids) if (await lock(id, runId)) …   // other keys
- *     while (!(await lock(id, token))) await sleep(50);    // a retry
- */
-function isRepeatedForOtherKeys({ call, generatedAt }: TokenStep): boolean {
-  const isCallback = (node: Node): boolean => isFunction(node) && node.parent.type === 'CallExpression';
-  const generates = ({ range: [start, end] }: Node): boolean =>
-    generatedAt !== null && start <= generatedAt && generatedAt < end;
-  const around = ancestorsOf(call).filter((node) => isLoop(node) || isFunction(node));
-  const end = around.findIndex((node) => generates(node) || !(isLoop(node) || isCallback(node)));
-  const repeater = (end < 0 ? around : around.slice(0, end)).at(-1);
-  if (!repeater || call.type !== 'CallExpression') return false;
-  return call.arguments
-    .filter((argument) => !isFunction(argument))
-    .flatMap((argument) => variablesIn(argument))
-    .flatMap((variable) => [
-      ...variable.identifiers,
-      ...writesOf(variable).map(({ identifier }) => identifier),
-    ])
-    .some((definition) => contains(repeater, definition));
+function describeHolder(node: Node, acquire: WorkSection['acquire']): Holder {
+  const reply = replyNode(acquire);
+  const result =
+    reply.parent?.type === 'VariableDeclarator' ? reply.parent.id : holderOf(reply)?.identifiers[0];
+  const made = resolve(node);
+  return {
+    node: node === acquire ? (result ?? node) : unwrap(node),
+    maker: made.type === 'CallExpression' ? targetOf(made.callee) : null,
+  };
 }
 
 /** Lazily; first those that need no edit of the lock's helper. */
 function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | null> {
-  const reply = replyNode(acquire);
-  const result =
-    reply.parent?.type === 'VariableDeclarator' ? reply.parent.id : holderOf(reply)?.identifiers[0];
-  const describe = (node: Node): Holder => {
-    const made = resolve(node);
-    return {
-      node: node === acquire ? (result ?? node) : unwrap(node),
-      maker: made.type === 'CallExpression' ? targetOf(made.callee) : null,
-    };
-  };
+  const describe = (node: Node): Holder => describeHolder(node, acquire);
   const holders = listTokenHolders(key).map((holder) => ({ ...holder, ...describe(holder.node) }));
   for (const holder of holders) yield matchVisible(holder);
   for (const holder of holders) {
