@@ -147,6 +147,12 @@ export const BASES = {
       '这个客户端的某些版本会忽略这种写法的选项，因此 SET 可能没有 NX 或 TTL',
     ),
   }),
+  ...bearingOn(['excludes', 'releases'], {
+    prefixSkipped: gap(
+      "`sendCommand` does not add the client's `keyPrefix`, so this command may name another key than the lock's other commands",
+      '`sendCommand` 不会加上客户端的 `keyPrefix`，因此这条命令操作的键可能与这把锁的其他命令不同',
+    ),
+  }),
   ...bearingOn(['excludes', 'ends', 'releases', 'sparesSuccessor'], {
     acceptedHelper: assumption(
       'the lock helper that could not be followed is right, as the `lockproof: lock` comment says',

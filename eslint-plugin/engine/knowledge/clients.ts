@@ -368,3 +368,6 @@ const OTHER_STORES =
   /^(?:fs|fs-extra|graceful-fs|Deno|@deno\/kv|memcached|memjs|etcd3|consul|node-cache|lru-cache|level|lmdb|idb-keyval|@netlify\/blobs|@vercel\/blob)(?:\/|$)/;
 
 export const isOtherStore = (source: string): boolean => OTHER_STORES.test(source.replace(/^node:/, ''));
+
+/** Earlier major versions of node-redis ignore a `keyPrefix`. */
+export const FIRST_WITH_KEY_PREFIX = 6;

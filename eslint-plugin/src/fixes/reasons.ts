@@ -155,6 +155,10 @@ export const REASONS = {
     en: 'a client has a setting that changes values or replies: call a script that compares the token, in the form that this setting needs',
     zh: '有客户端的设置会改变值或返回值：请按该设置自行编写脚本调用',
   },
+  skipsKeyPrefix: {
+    en: "`sendCommand` does not add the client's `keyPrefix`, so another method would name another key: change the command by hand, and keep it in `sendCommand`",
+    zh: '`sendCommand` 不会加上客户端的 `keyPrefix`，改用其他方法会操作另一个键：请手动修改这条命令，并继续通过 `sendCommand` 发送',
+  },
   otherClient: {
     en: 'the client is unknown or not supported: send the command through a Redis client that has `eval`',
     zh: '无法识别或不支持这个客户端：请改用支持 `eval` 的 Redis 客户端发送这条命令',

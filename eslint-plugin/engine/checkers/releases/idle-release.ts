@@ -18,6 +18,7 @@ import { isInFinally } from '../../syntax.js';
 import type { Report } from '../context.js';
 import { isOwnershipPassedOn } from '../exits/handover.js';
 import { siteIn } from '../section/section.js';
+import { maySpellPrefix } from './other-key.js';
 import { isDelete, isUnreadScript, listScriptBranches, mayDelete } from './scripts.js';
 
 /** The last command that the holder sends with its token, if it is meant as the release and cannot be one. */
@@ -40,6 +41,7 @@ export function findIdleRelease(path: KeyOnPath): Command | undefined {
     !release ||
     generated.length === 0 ||
     release.scriptErrors.length > 0 ||
+    maySpellPrefix(release, held) ||
     !isMeantAsRelease(release, path)
   )
     return undefined;

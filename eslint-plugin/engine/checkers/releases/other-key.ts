@@ -10,6 +10,7 @@ import { hasLockWord, isReleaseName, namesLockKey } from '../../knowledge/vocabu
 import type { KeyOnPath } from '../../lock/key-on-path.js';
 import type { KeyUse } from '../../lock/uses.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import { differInKeyPrefix } from '../../models/redis/connections.js';
 import { dependsOnInput, isSuffixOf, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { isInFinally, receiverName } from '../../syntax.js';
@@ -20,10 +21,26 @@ import { siteIn } from '../section/section.js';
 export function findMisdirectedRelease(path: KeyOnPath, acquired: ReadonlySet<string>): Command | undefined {
   const { baselineTrace: trace, keyState: held, uses } = path;
   if (creationKind(held) !== 'acquire' || held.acquire.library === OPAQUE_WRAPPER) return undefined;
-  return trace.server.keyStates.includes(held)
-    ? trace.commands.find((command) => isMeantFor(held, command, trace))
-    : uses.find((use) => isRespelt(use, held, trace) && !acquired.has(patternOf(use.effect.key)))?.command;
+  if (trace.server.keyStates.includes(held))
+    return trace.commands.find((command) => isMeantFor(held, command, trace));
+  return uses.find(
+    (use) =>
+      missesByPrefix(use, held) || (isRespelt(use, held, trace) && !acquired.has(patternOf(use.effect.key))),
+  )?.command;
 }
+
+/** True for a release through `sendCommand` after an acquire that has got the client's `keyPrefix`, and for the reverse. */
+const missesByPrefix = ({ command, effect }: KeyUse, { acquire, key }: KeyState): boolean =>
+  effect.kind === 'delete' &&
+  symbolicKeyOf(effect.key) === symbolicKeyOf(key) &&
+  differInKeyPrefix(acquire, command);
+
+/** A command of `sendCommand` has to spell out the prefix that the client adds for the other one. */
+export const maySpellPrefix = ({ isVerbatim, effects }: Command, { acquire, key }: KeyState): boolean =>
+  isVerbatim !== acquire.isVerbatim &&
+  effects.some(({ key: other }) => (isVerbatim ? isLongerForm(other, key) : isLongerForm(key, other)));
+
+const isLongerForm = (long: Value, short: Value): boolean => long.id !== short.id && isSuffixOf(short, long);
 
 export function describeOtherKey(release: Command, { acquire }: KeyState): Report {
   const owner = commonCall(acquire, release);
@@ -60,6 +77,7 @@ function isMeantFor(held: KeyState, command: Command, trace: Trace): boolean {
   if (!effect || command.number < acquire.number || command.effects.some(({ keyState }) => keyState))
     return false;
   if (!failsToDelete(command) || (acquire.library !== null && !comparesToken(command))) return false;
+  if (maySpellPrefix(command, held)) return false;
   // Another receiver may be a wrapper that adds the missing prefix.
   const mayAddPrefix =
     receiverOf(command) !== receiverOf(acquire) &&

@@ -13,6 +13,7 @@ import {
   unknown,
   type Value,
 } from '../../interpreter/values.js';
+import { FIRST_WITH_KEY_PREFIX } from '../../knowledge/clients.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
@@ -301,7 +302,18 @@ export class Clients {
 
   private begin(call: ExternalCall): Command {
     const command = beginCommand(this.server, null, call);
+    if (this.isVerbatim(call)) command.isVerbatim = true;
     return this.server.isDown(command) ? raise(UNREACHABLE) : command;
+  }
+
+  /** A `Command` of ioredis may be given the prefix itself. Only node-redis takes a list. */
+  private isVerbatim({ callee, isNew, written = [] }: ExternalCall): boolean {
+    const [first] = written;
+    if (isNew) return !propertyIn(written[2], 'keyPrefix');
+    if (callee.kind !== 'unknown' || callee.name !== 'sendCommand') return false;
+    return first?.kind === 'unknown' && first.path.at(-1) === 'new'
+      ? !propertyIn(first.from[2], 'keyPrefix')
+      : (this.majors.redis ?? Infinity) >= FIRST_WITH_KEY_PREFIX;
   }
 
   private run(script: ScriptCall, call: ExternalCall): Value {

@@ -1,6 +1,7 @@
 /** Tells clients apart that see different keys. The server model itself has a single key space. */
-import { isUndefined, type Value } from '../../interpreter/values.js';
+import { isUndefined, propertyIn, truth, type Value } from '../../interpreter/values.js';
 import { packageOf } from './begin.js';
+import type { Command } from './records.js';
 
 /** The options that select a server, a database or a part of one. */
 const ADDRESS_OPTIONS = ['url', 'host', 'port', 'db', 'database', 'keyPrefix'];
@@ -24,4 +25,19 @@ function addressOf(client: Value | null): string | null {
       });
     })
     .join();
+}
+
+/** True if a client adds its `keyPrefix` for only one of two commands. The model's keys leave that prefix out. */
+export const differInKeyPrefix = (a: Command, b: Command): boolean =>
+  a.isVerbatim !== b.isVerbatim && clientOf(a)?.id === clientOf(b)?.id && hasKeyPrefix(clientOf(a));
+
+/** A function of the runtime gets its client as the first argument. */
+const clientOf = ({ library, receiver, written }: Command): Value | undefined =>
+  receiver ?? (library === 'lockproof' ? written[0] : undefined);
+
+/** Looks through calls such as `connect()` for the options of the client. */
+function hasKeyPrefix(client: Value | undefined): boolean {
+  if (client?.kind !== 'unknown' || packageOf(client) === null) return false;
+  const prefix = client.from.map((arg) => propertyIn(arg, 'keyPrefix')).find(Boolean);
+  return prefix ? truth(prefix) === true : hasKeyPrefix(client.from[0]);
 }

@@ -111,6 +111,8 @@ export interface Command {
   readonly isAborted: boolean;
   /** True if its signal or context may be cancelled before it is sent. */
   readonly isCancellable: boolean;
+  /** True for a command of `sendCommand`, to whose keys the client does not add its `keyPrefix`. */
+  isVerbatim?: true;
   /** The number of the first command of its transaction, or null. */
   readonly transaction: number | null;
   /** For a command on a field of a hash, its real name. `name` is that of the command which does the same to a key. */

@@ -127,6 +127,10 @@ export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
   optionUnknown: CLIENT_OPTIONS,
   orderNotFollowed: RELEASE_LAST,
   overlapNotFollowed: OWN_TOKEN,
+  prefixSkipped: {
+    en: 'Send all commands of this lock through `sendCommand`, or none',
+    zh: '这把锁的命令请全部通过 `sendCommand` 发送，或者全部不用它',
+  },
   refusalNotFollowed: {
     en: 'Test the reply of the acquire in your own code, and return or throw if it did not get the lock',
     zh: '请在自己的代码中判断加锁的返回值，没有拿到锁时返回或抛出异常',

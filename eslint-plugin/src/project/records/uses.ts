@@ -6,9 +6,11 @@ import {
   keyNamesOf,
   localSite,
   roleOf,
+  type Command,
 } from 'lockproof-engine';
 import { functionAround } from 'lockproof-engine/syntax';
 import type { Locks, TracedCommand } from '../../locks/index.js';
+import { isSendCommand, mayHaveKeyPrefix } from '../../semantic/redis/key-prefix.js';
 import { findFile, locate, spanOf } from '../../semantic/sources.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import type { Node } from '../../support/types.js';
@@ -18,10 +20,15 @@ import { distinctByStack } from './written.js';
 export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
   keyNamesOf({ ...command, effects: [effect] }).pattern;
 
-export function createUse(site: Node, role: Role, calls: readonly Node[] = [site]): Use | null {
+/** @param command the traced command, if a run has sent it */
+export function createUse(site: Node, role: Role, command?: Command): Use | null {
   const location = locate(site);
-  const callStack = calls.flatMap((call) => locate(call) ?? []);
-  return location && { ...location, role, within: placeOf(site).names[0] ?? null, callStack };
+  const callStack = (command?.callStack ?? [site]).flatMap((call) => locate(call) ?? []);
+  const sent = command && findFile(command.site) ? command.site : site;
+  const skipsPrefix =
+    !!location && !!(command ? command.isVerbatim : isSendCommand(site)) && mayHaveKeyPrefix(sent);
+  const within = placeOf(site).names[0] ?? null;
+  return location && { ...location, role, within, callStack, ...(skipsPrefix && { skipsPrefix }) };
 }
 
 export function describeUses(
@@ -36,7 +43,7 @@ export function describeUses(
     const role = roleOf(command, effect);
     const isForced =
       role === 'release' && !comparesToken(command) && isDeliberateRelease(command, trace, traces);
-    const use = createUse(site, isForced ? 'forceRelease' : role, command.callStack);
+    const use = createUse(site, isForced ? 'forceRelease' : role, command);
     const isLeftToHelper =
       site !== blamed && (role === 'release' || role === 'renew') && !comparesToken(command);
     return use && isLeftToHelper ? { ...use, checkedIn } : (use ?? []);

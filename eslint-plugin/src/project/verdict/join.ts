@@ -2,10 +2,12 @@
 import { BASES, hasTrait, isTokenDefect } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord, isGenericName, isStoringName } from 'lockproof-engine/vocabulary';
+import { locationOf } from '../../frontends/parse/lines.js';
 import { distinct, groupBy } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import { matchesGlob } from '../../support/regexp.js';
 import { overlaps } from '../../support/spans.js';
+import type { Text } from '../../support/text.js';
 import { listForcedBases } from './basis.js';
 import { crossCheck } from './cross-check.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
@@ -47,8 +49,13 @@ export function joinLock(
   // A lock that was run as a whole inherits no gap about its helpers' other callers, so those need no analysis.
   const helperOf: SummaryOf = (path) => summaryOf(path, !merged.defects);
   const inherited = inheritFromHelpers(merged, helperOf);
-  const gaps = [...merged.gaps, ...inherited.gaps, ...findUncheckedUses(model, merged, helperOf)];
   const { language } = model.settingsFor(selected.uses[0].path);
+  const gaps = [
+    ...merged.gaps,
+    ...inherited.gaps,
+    ...findUncheckedUses(model, merged, helperOf),
+    ...findSkippedPrefix(merged.uses, language),
+  ];
   const basis = [...merged.basis, ...listForcedBases(merged.uses, language)];
   const lock = mergeFragments({ ...merged, basis, gaps });
   const collect = (kind: 'findings' | 'suppressed'): Finding[] => {
@@ -114,6 +121,14 @@ function findUncheckedUses(model: Model, lock: LockFragment, summaryOf: SummaryO
     .filter((use) => MUTATIONS.has(use.role) && !explained.has(idOfLocation(use)) && !isChecked(use))
     .filter((use) => !isPlainMethodOfWrapper(use))
     .map((use) => createGap('commandNotChecked', use, model.settingsFor(use.path).language));
+}
+
+/** Equal patterns are two keys if a client adds its `keyPrefix` to only some of the commands. */
+function findSkippedPrefix(uses: readonly Use[], language: keyof Text): Gap[] {
+  const commands = uses.filter(({ role }) => role !== 'unknown');
+  const skipping = commands.filter((use) => 'skipsPrefix' in use);
+  if (!skipping[0] || skipping.length === commands.length) return [];
+  return [{ ...locationOf(skipping[0]), kind: 'prefixSkipped', message: BASES.prefixSkipped[language] }];
 }
 
 /** A helper's findings and gaps are recorded in its own file, and affect the locks whose own calls lead to them. */

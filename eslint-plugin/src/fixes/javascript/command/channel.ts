@@ -18,6 +18,7 @@ import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, membersOf, stringValue } from '../../../semantic/syntax/ast.js';
 import { clientsOf, libraryOf } from '../../../semantic/redis/clients.js';
 import { batchOf, callbackOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { mayHaveKeyPrefix, skipsKeyPrefix } from '../../../semantic/redis/key-prefix.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { invocationOf } from '../../../semantic/syntax/functions.js';
 import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
@@ -92,11 +93,14 @@ export function channelOf(command: RedisCommand, isBypassed = false): Channel {
   const mayBeOld =
     client.certainty === 'guessed' && listCommandsOn(receiver).some(({ callback }) => callback);
   const form = isOld ? 'count' : (dialectOf(library).script ?? null);
+  const reply = byCallback ? 'callback' : settings.length > 0 ? 'text' : 'promise';
+  // The client's `eval` and the runtime would add the prefix, and so name another key.
+  if (skipsKeyPrefix(call)) return { ...describeRaw(call), library, reply, doubts };
   return {
     library,
     form,
     callee: promisified ?? methodFor(form),
-    reply: byCallback ? 'callback' : settings.length > 0 ? 'text' : 'promise',
+    reply,
     suitsRuntime: !isOld && !isNodeStyle && !mayBeOld,
     doubts,
   };
@@ -163,7 +167,7 @@ function describeShape(shape: Shape, receiver: Node, call: CallExpression): Chan
   const channel = { library, form, reply: 'promise', suitsRuntime: false, doubts } as const;
   const script = declared('eval');
   if (script && formOfSignature(script) === form) return { ...channel, callee: methodFor(form) };
-  if (declared('sendCommand') && traced === 'node-redis')
+  if (declared('sendCommand') && traced === 'node-redis' && !mayHaveKeyPrefix(call))
     return { ...channel, form: 'customCommand', callee: { kind: 'method', name: 'sendCommand' } };
   // A stand-in would no longer compile.
   if (script || !traced || stubs.length > 0 || !form || !(form in EVAL_SIGNATURES))

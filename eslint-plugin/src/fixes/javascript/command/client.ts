@@ -29,6 +29,7 @@ import {
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { clientOf, clientsOf, hasWrongType, libraryOf } from '../../../semantic/redis/clients.js';
 import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { skipsKeyPrefix } from '../../../semantic/redis/key-prefix.js';
 import { valuesOf, type Definition } from '../../../semantic/resolution/definitions.js';
 import { libraryOfFramework } from '../../../semantic/redis/framework-clients.js';
 import {
@@ -71,6 +72,7 @@ export function identifyClient(command: RedisCommand): IdentifiedClient {
   assertSentAlone(command, false);
   if (callback) decline('answersCallback', call);
   if (!receiver) decline('sentElsewhere', call);
+  if (skipsKeyPrefix(call)) decline('skipsKeyPrefix', call);
   const isTaken = calledOn(call)
     ? calleeName(call)?.endsWith('Async')
     : !isBoundToPromiseClient(call, receiver);

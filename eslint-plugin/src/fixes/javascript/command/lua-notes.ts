@@ -13,6 +13,10 @@ export const LUA_NOTES = {
     'lockproof may not accept this client or its type',
     ' lockproof 可能不接受这个客户端或它的类型',
   ),
+  luaForPrefix: because(
+    "lockproof adds the client's `keyPrefix`, and `sendCommand` does not",
+    ' lockproof 会加上客户端的 `keyPrefix`，而 `sendCommand` 不会',
+  ),
   luaForDevDependency: because(
     "lockproof is not among this package's `dependencies`",
     '这个包的 `dependencies` 中没有 lockproof',

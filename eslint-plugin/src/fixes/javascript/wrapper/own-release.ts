@@ -7,6 +7,7 @@ import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { describeCommand, scriptTextOf } from '../../../project/description/uses/roles.js';
 import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
+import { skipsKeyPrefix } from '../../../semantic/redis/key-prefix.js';
 import { methodsNamed, ownerOf } from '../../../semantic/types/contracts.js';
 import { asParameter, isErrorHandled, isInvocation, resultsOf } from '../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
@@ -71,6 +72,7 @@ export function listCompareAndDeletes(
   return commands.flatMap((script) => {
     const fn = takesClient ? functionOf(script.call) : wrapperAround(script.call, script);
     if (script.op !== 'script' || fn?.params.length !== (takesClient ? 3 : 2)) return [];
+    if (skipsKeyPrefix(script.call) !== skipsKeyPrefix(call)) return [];
     const isPassed = !!script.receiver && asParameter(script.receiver)?.index === 0;
     if (takesClient ? !isPassed : clientOf(script.receiver) !== clientOf(receiver)) return [];
     const [key = script.call] = script.keys;

@@ -6,6 +6,7 @@ import { isAcquire, type Site } from '../../../../project/description/sites/inde
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
+import { skipsKeyPrefix } from '../../../../semantic/redis/key-prefix.js';
 import { listEffects } from '../../../../semantic/effects/index.js';
 import { listChain } from '../../../../semantic/syntax/functions.js';
 import { isDropped, withEmptyFallback } from '../../../../semantic/flow/reply-uses.js';
@@ -92,6 +93,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const findObstacle = (): LuaNote | null => {
     if (newValue) return 'luaForNewValue';
     if (needsScript) return needsScript;
+    if (skipsKeyPrefix(command.call)) return 'luaForPrefix';
     if (!channel.suitsRuntime) return 'luaForClient';
     // Only the runtime can tell how an unidentified client spells `eval`.
     if (!library || token.isLease) return null;
