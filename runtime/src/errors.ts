@@ -21,7 +21,7 @@ export abstract class LockError extends Error {
   /** The key of the lock. */
   readonly key: string;
 
-  constructor(message: string, key: string, options?: ErrorOptions) {
+  constructor(message: string, key: string, options?: { cause?: unknown }) {
     super(message, options);
     // Each class states its name, which a minifier would change.
     this.name = new.target.name;

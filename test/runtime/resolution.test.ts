@@ -21,6 +21,21 @@ describe.each(['node', 'node16', 'bundler'])('moduleResolution %s', (moduleResol
   });
 });
 
+test('the declarations compile with the library of ES2021, and without skipLibCheck', () => {
+  const { options } = ts.convertCompilerOptionsFromJson(
+    { strict: true, noEmit: true, target: 'es2021', module: 'node16', lib: ['es2021'], types: ['node'] },
+    '',
+  );
+  const files = ['.', 'events', 'testing', 'sql', 'opentelemetry'].map((entry) =>
+    join(import.meta.dirname, '../../runtime/dist/cjs', entry, 'index.d.ts'),
+  );
+  const program = ts.createProgram(files, options);
+  const own = program.getSourceFiles().filter(({ fileName }) => fileName.includes('/runtime/dist/'));
+  expect(own.length).toBeGreaterThan(files.length);
+  const errors = own.flatMap((file) => program.getSemanticDiagnostics(file));
+  expect(errors.map(({ messageText }) => messageText)).toEqual([]);
+});
+
 test('a process that imports it and requires it has one copy: an error is an instance of either class', async () => {
   const script = `
     import { createRequire } from 'node:module';
