@@ -133,7 +133,7 @@ const coerceInteger = (value: unknown): unknown =>
 
 /** Accepts every integer, as PEXPIRE does. */
 export function checkExactTtl(value: unknown): number {
-  const ttlMs = coerceInteger(value);
+  const ttlMs = coerceInteger(toRedisString(value));
   if (typeof ttlMs === 'number' && Number.isSafeInteger(ttlMs)) return ttlMs;
   return wrongType(`ttlMs must be an integer number of milliseconds, got ${show(value)}`);
 }

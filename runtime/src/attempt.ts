@@ -40,10 +40,7 @@ export async function attemptAcquire<Busy>(
   for (let tries = 1; ; tries += 1) {
     const owned: OwnedLock = { token: newToken(), redis, key, locks, queues, fences };
     const deadline = deadlineOf(start, ttlMs);
-    const timeoutMs = Math.min(
-      deadline - start,
-      Math.max(end - start, MIN_TIMEOUT_MS) + (locks.length - 1) * READ_BACK_MS,
-    );
+    const timeoutMs = Math.max(end - start, MIN_TIMEOUT_MS) + (locks.length - 1) * READ_BACK_MS;
     let reply: number | BusyReply;
     try {
       reply = parseAcquireReply(target, await sendAcquire(owned, ttlMs, timeoutMs, queue));
@@ -56,9 +53,9 @@ export async function attemptAcquire<Busy>(
     if (deadline - now >= ttlMs * MIN_USABLE_SHARE) {
       return { owned, ttlMs, start, now, fence: reply, renew, maxHoldMs };
     }
-    const releasing = sendRelease(owned, { timeoutMs: ttlMs });
+    const releasing = sendRelease(owned, { timeoutMs: Math.max(end - now, MIN_TIMEOUT_MS) });
     if (tries === MAX_TRIES || end - now <= ttlMs * MIN_USABLE_SHARE) {
-      const cause = new Error(`the reply took nearly the whole TTL of ${ttlMs} ms`);
+      const cause = new Error(`the reply came too late for a TTL of ${ttlMs} ms`);
       throw new LockUnavailableError(key, 'acquire', cause);
     }
     // Otherwise the next try would find our own lock.

@@ -11,6 +11,8 @@ export interface Timer {
 interface TimerOptions {
   /** Keep the process alive until the timer fires. */
   awaited?: boolean;
+  /** Run on real time even if a test fakes the timers, because faking them makes no reply arrive sooner. */
+  ignoresFakes?: boolean;
 }
 
 export interface Clock {
@@ -71,17 +73,24 @@ export function unref(timer: NodeJS.Timeout | number): void {
   if (typeof timer === 'object') timer.unref();
 }
 
+/** Read at load, because Sinon and node:test replace the members of this module as well as the globals. */
+const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = builtin('node:timers') ?? {};
+
 class SystemTimer implements Timer {
   readonly #handle: NodeJS.Timeout | number;
+  readonly #isReal: boolean;
 
-  constructor(ms: number, fn: () => void, awaited: boolean) {
+  constructor(ms: number, fn: () => void, options?: TimerOptions) {
+    const start = options?.ignoresFakes ? realSetTimeout : undefined;
+    this.#isReal = start !== undefined;
     // Node rounds the start down to a whole millisecond, so a timer could fire early.
-    this.#handle = setTimeout(fn, Math.min(Math.ceil(ms) + 1, LONGEST_TIMER_MS));
-    if (!awaited) unref(this.#handle);
+    this.#handle = (start ?? setTimeout)(fn, Math.min(Math.ceil(ms) + 1, LONGEST_TIMER_MS));
+    if (!options?.awaited) unref(this.#handle);
   }
 
   stop(): void {
-    clearTimeout(this.#handle);
+    if (this.#isReal) realClearTimeout?.(this.#handle);
+    else clearTimeout(this.#handle);
   }
 }
 
@@ -91,7 +100,7 @@ export const systemClock: Clock = {
     wall: () => Date.now(),
     uptime: chooseUptime(),
   }),
-  startTimer: (ms, fn, options) => new SystemTimer(ms, fn, options?.awaited ?? false),
+  startTimer: (ms, fn, options) => new SystemTimer(ms, fn, options),
 };
 
 /** Resolves after `ms`, or at once when `signal` aborts. */

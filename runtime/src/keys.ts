@@ -1,6 +1,6 @@
 /** The Redis keys of a lock. Names exclude the client's key prefix, which the client adds. */
 import { wrongType } from './arguments.js';
-import { membersOf, type RedisAdapter } from './clients/adapter.js';
+import { membersOf, type RedisAdapter, type ScriptArgument } from './clients/adapter.js';
 import { companionStem, hashedPart, RESERVED_INFIX } from './companion.js';
 
 /** Stored formats: see docs/compatibility.md before changing one. */
@@ -20,7 +20,12 @@ export interface LockTarget {
   fences: readonly string[];
 }
 
-export interface OwnedLock extends LockTarget {
+/** A lock with the value that its holder has stored, which need not be text if the application has acquired it. */
+export interface StoredLock extends LockTarget {
+  token: ScriptArgument;
+}
+
+export interface OwnedLock extends StoredLock {
   token: string;
 }
 

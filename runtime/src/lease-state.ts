@@ -2,7 +2,7 @@
 import { Alarm, type Clock } from './clock.js';
 import { lossOf, releaseOrphan, sendRelease, type ReleaseResult } from './commands/release.js';
 import { sendRenew, type RenewalResult } from './commands/renew.js';
-import { Deadline } from './deadline.js';
+import { Deadline, nextOrder, type Renewal } from './deadline.js';
 import { LeaseLostError, LockUnavailableError, type LossCause } from './errors.js';
 import type { Lost, Observe } from './events/publish.js';
 import type { OwnedLock } from './keys.js';
@@ -27,13 +27,6 @@ export interface Acquisition {
   fence: number;
   renew: boolean;
   maxHoldMs: number;
-}
-
-interface Renewal {
-  locks: readonly string[];
-  ttlMs: number;
-  /** The time before the command was sent. */
-  start: number;
 }
 
 export class LeaseState {
@@ -201,7 +194,7 @@ export class LeaseState {
     if (!this.checkHeld(start) || !isWanted()) return false;
     const { key, locks } = this.owned;
     const command = sendRenew(this.owned, ttlMs, Math.min(this.#leftMs(start), COMMAND_TIMEOUT_MS), isWanted);
-    this.trackRenewal(command, { locks, ttlMs, start }, lateMs);
+    this.trackRenewal(command, { locks, ttlMs, start, order: nextOrder() }, lateMs);
     await command.catch((error: unknown) => {
       throw new LockUnavailableError(key, 'renew', error);
     });
@@ -224,16 +217,17 @@ export class LeaseState {
   }
 
   /** Brings the deadline closer for a command that may set a shorter TTL, even if its reply is lost. */
-  shorten({ locks, start, ttlMs }: Renewal): void {
+  shorten(renewal: Renewal): void {
     const before = this.#deadline.at;
-    this.#deadline.shorten(locks, start, ttlMs);
+    this.#deadline.shorten(renewal);
     const now = this.#clock.now();
     if (this.#deadline.at < before && this.checkHeld(now)) this.#setAlarm(RENEW_EVERY, now);
   }
 
-  #extend({ locks, start, ttlMs }: Renewal): void {
+  #extend(renewal: Renewal): void {
+    const { start, ttlMs } = renewal;
     this.#hasUnconfirmedRenewal = false;
-    this.#deadline.extend(locks, start, ttlMs);
+    this.#deadline.extend(renewal);
     this.#observe({ type: 'renewed', key: this.owned.key, ttlMs, roundTripMs: this.#clock.now() - start });
   }
 

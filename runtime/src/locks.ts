@@ -140,7 +140,8 @@ export class Locks {
     const checked = checkOptions(this.#defaults, options, false, 'rotate');
     const rotate = checkFlag('rotate', options?.rotate ?? false);
     const { ttlMs, renew, maxHoldMs } = checked;
-    const { owned, affected } = resolveTokenCall(this.#redis, key, token, checked.fence);
+    const previousToken = checkToken(token);
+    const { owned, affected } = resolveTokenCall(this.#redis, key, previousToken, checked.fence);
     this.#throwIfCancelled(owned.key, checked.signal);
     if (rotate) owned.token = newToken();
     // No other process knows a rotated token, so without a lease it would block the lock until the TTL ends.
@@ -148,7 +149,7 @@ export class Locks {
       if (rotate) releaseOrphan(owned);
     };
     const start = clock.now();
-    const command = sendResume(owned, checkToken(token), ttlMs);
+    const command = sendResume(owned, previousToken, ttlMs);
     const fence = await withTimeout(clock, command, COMMAND_TIMEOUT_MS, discard).catch((error: unknown) => {
       discard();
       throw new LockUnavailableError(owned.key, 'resume', error);

@@ -7,6 +7,7 @@ interface Builtins {
   'node:os': typeof import('node:os');
   'node:perf_hooks': typeof import('node:perf_hooks');
   'node:process': typeof import('node:process');
+  'node:timers': typeof import('node:timers');
 }
 
 interface Global {

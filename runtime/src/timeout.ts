@@ -1,12 +1,13 @@
 /** Command timeouts. */
 import type { Clock } from './clock.js';
+import type { SendAs } from './scripts/run.js';
 
 /** The default timeout, so that an outage does not block a call for a whole TTL. */
 export const COMMAND_TIMEOUT_MS = 5_000;
 
 /** After a pause, the process reads pending replies before it times out. */
 const READ_MS = 1;
-const AWAITED = { awaited: true };
+const LIMIT = { awaited: true, ignoresFakes: true };
 
 /**
  * Rejects after `ms`, so that a client's offline queue and retries do not block the caller.
@@ -26,7 +27,7 @@ export function withTimeout<T>(
       isLate = true;
       reject(new Error(`no reply within ${String(Math.round(ms))} ms`));
     };
-    let timer = clock.startTimer(ms, () => (timer = clock.startTimer(READ_MS, timeOut, AWAITED)), AWAITED);
+    let timer = clock.startTimer(ms, () => (timer = clock.startTimer(READ_MS, timeOut, LIMIT)), LIMIT);
     command.then(
       (value) => {
         timer.stop();
@@ -41,3 +42,11 @@ export function withTimeout<T>(
     );
   });
 }
+
+/** A command that stands for the application's own waits as long as the client does. */
+export const withTimeoutUnlessOnce = <T>(
+  clock: Clock,
+  command: Promise<T>,
+  ms: number,
+  sendAs?: SendAs,
+): Promise<T> => (sendAs === 'once' ? command : withTimeout(clock, command, ms));

@@ -2,39 +2,55 @@
 import {
   checkExactTtl,
   checkKeys,
-  checkToken,
   checkTtl,
   show,
+  toRedisString,
   wrongType,
   type LockKey,
   type LockKeys,
 } from './arguments.js';
-import type { RedisAdapter } from './clients/adapter.js';
+import { membersOf, stringifyNumber, type RedisAdapter, type ScriptArgument } from './clients/adapter.js';
 import { adapterOf, type RedisClient } from './clients/index.js';
 import { lossOf, reportRelease, sendRelease, type ReleaseOutcome } from './commands/release.js';
 import { sendRenew, sendSetTtl } from './commands/renew.js';
+import { nextOrder } from './deadline.js';
 import { LockUnavailableError } from './errors.js';
 import type { Lost } from './events/publish.js';
-import { resolveTarget, type OwnedLock } from './keys.js';
+import { resolveTarget, type StoredLock } from './keys.js';
 import { findLeases } from './lease-index.js';
 import type { LeaseState } from './lease-state.js';
 import { LockLease } from './lease.js';
 import { announce } from './losses.js';
+import type { SendAs } from './scripts/run.js';
 
 /** The value that an acquire stored, or the empty result of one that failed. */
 export type StoredToken = LockKey | null | undefined | false;
 
 export interface ReleaseOptions {
-  /** Reject if Redis refuses or does not reply, as your client would. By default, that emits a process warning. */
+  /**
+   * Reject if Redis fails; by default, that emits a process warning. A release by token then behaves as your own EVAL: it rejects with
+   * your client's error, waits as long as your client does, and is not retried.
+   */
   throws?: boolean;
 }
 
 export interface RenewOptions {
-  /** Set any integer TTL, even a shorter one, as PEXPIRE would. */
+  /**
+   * Behave as a PEXPIRE that compares: set any integer TTL, even a shorter one, reject with your client's error, and wait as long as
+   * your client does.
+   */
   exact?: boolean;
 }
 
-const isMissing = (token: StoredToken): boolean => !token && token !== 0 && token !== 0n;
+/** A quorum has no single client whose errors and patience could apply. */
+const chooseSendAs = (redis: RedisAdapter, isOwnCommand: boolean): SendAs =>
+  isOwnCommand && !('nodes' in redis) ? 'once' : 'text';
+
+type Token = Exclude<StoredToken, null | undefined | false>;
+
+/** @param isOwnCommand the call replaces a command of the application, which may have stored an empty value */
+const isMissing = (token: StoredToken, isOwnCommand: boolean): token is Exclude<StoredToken, Token> =>
+  token === null || token === undefined || token === false || (token === '' && !isOwnCommand);
 
 interface AffectedLease {
   lease: LeaseState;
@@ -43,14 +59,13 @@ interface AffectedLease {
 }
 
 /** Checks the arguments of a call by token. The joined `key` of a local multi-key lease stands for all of its keys. */
-export function resolveTokenCall(
+export function resolveTokenCall<Value extends ScriptArgument>(
   redis: RedisAdapter,
   key: LockKeys,
-  storedToken: StoredToken,
+  token: Value,
   fence = false,
-): { owned: OwnedLock; affected: AffectedLease[] } {
-  const token = checkToken(storedToken);
-  const leases = findLeases(token);
+): { owned: StoredLock & { token: Value }; affected: AffectedLease[] } {
+  const leases = findLeases(toRedisString(token) ?? '');
   const keys = leases.find(({ owned }) => owned.key === key)?.owned.locks ?? checkKeys(key);
   const fullKeys = new Set(keys.map((lock) => redis.keyPrefix + lock));
   const affected = leases.flatMap((lease) => {
@@ -58,6 +73,28 @@ export function resolveTokenCall(
     return locks.length > 0 ? [{ lease, locks }] : [];
   });
   return { owned: { token, ...resolveTarget(redis, keys, fence) }, affected };
+}
+
+/**
+ * Resolves a call with the application's token, as its client has stored that.
+ *
+ * @param isOwnCommand the call replaces a command of the application, so the client alone judges the key and the token
+ */
+function resolveStoredLock(
+  client: RedisClient,
+  key: LockKeys,
+  token: Token,
+  isOwnCommand: boolean,
+): { owned: StoredLock; affected: AffectedLease[] } {
+  const redis = adapterOf(client);
+  if (!isOwnCommand && toRedisString(token) === null && !ArrayBuffer.isView(token))
+    wrongType(`token must be a string, a number or a buffer, got ${typeof token}`);
+  const toArgument = membersOf(redis)[0]?.toArgument ?? stringifyNumber;
+  const stored = typeof token === 'bigint' ? String(token) : toArgument(token);
+  if (!isOwnCommand || Array.isArray(key) || toRedisString(key)) return resolveTokenCall(redis, key, stored);
+  // No lease can have a key that is empty or no text, so it has no waiters either. It is only handed on to the client.
+  const locks = [key as string];
+  return { owned: { token: stored, redis, key: String(key), locks, queues: [], fences: [] }, affected: [] };
 }
 
 /**
@@ -73,9 +110,10 @@ export function releaseLease(
 /**
  * Releases a lock whose token you have stored yourself.
  *
- * @param token the value that the acquire stored. For null, undefined, false or `''`, nothing is sent and the reason is `absent`
+ * @param token the value that the acquire stored. For null, undefined, false or `''`, nothing is sent and the reason is `absent`.
+ *   With `throws: true`, `''` is a token like any other
  * @throws TypeError for wrong arguments
- * @throws LockUnavailableError only with `throws: true`. The lock may stay until its TTL ends
+ * @throws your client's error, or LockUnavailableError for a quorum, only with `throws: true`. The lock may stay until its TTL ends
  */
 export function releaseLease(
   client: RedisClient,
@@ -102,11 +140,12 @@ async function releaseByToken(
   token: StoredToken,
   { throws = false }: ReleaseOptions = {},
 ): Promise<ReleaseOutcome> {
-  if (isMissing(token)) return { released: false, reason: 'absent' };
-  const { owned, affected } = resolveTokenCall(adapterOf(client), key, token);
+  if (isMissing(token, throws)) return { released: false, reason: 'absent' };
+  const { owned, affected } = resolveStoredLock(client, key, token, throws);
   if (affected.some(({ lease }) => lease.deferRelease())) return { released: true };
   const now = owned.redis.clock.now();
-  const command = sendRelease(owned, { sendAs: 'text', isByToken: true });
+  const sendAs = chooseSendAs(owned.redis, throws);
+  const command = sendRelease(owned, { sendAs, isByToken: true });
   let isTracked = false;
   for (const { lease, locks } of affected) {
     if (locks.length < lease.owned.locks.length) {
@@ -117,6 +156,7 @@ async function releaseByToken(
     }
   }
   const result = await command;
+  if (result.error && sendAs === 'once') throw result.error.cause;
   const reason = lossOf(result.outcome);
   if (reason && !isTracked) announceLoss(owned, reason, 'release');
   return reportRelease(owned, result, throws);
@@ -127,7 +167,7 @@ async function releaseByToken(
  *
  * @param ttlMs the new TTL in milliseconds, an integer of at least 100. A longer remaining TTL is kept
  * @returns false if the lock is lost or the token is missing: then stop your work
- * @throws LockUnavailableError if Redis refused or did not reply. You may still hold the lock
+ * @throws LockUnavailableError if Redis refused or did not reply, or with `exact: true` your client's error. You may still hold the lock
  */
 export async function renewLease(
   client: RedisClient,
@@ -136,11 +176,16 @@ export async function renewLease(
   ttlMs: number | string,
   options: RenewOptions = {},
 ): Promise<boolean> {
-  if (isMissing(token)) return false;
   const { exact = false } = options;
-  const { owned, affected } = resolveTokenCall(adapterOf(client), key, token);
-  const renewal = { ttlMs: exact ? checkExactTtl(ttlMs) : checkTtl(ttlMs), start: owned.redis.clock.now() };
-  const command = exact ? sendSetTtl(owned, renewal.ttlMs) : sendRenew(owned, renewal.ttlMs);
+  if (isMissing(token, exact)) return false;
+  const { owned, affected } = resolveStoredLock(client, key, token, exact);
+  const sendAs = chooseSendAs(owned.redis, exact);
+  const renewal = {
+    ttlMs: exact ? checkExactTtl(ttlMs) : checkTtl(ttlMs),
+    start: owned.redis.clock.now(),
+    order: nextOrder(),
+  };
+  const command = exact ? sendSetTtl(owned, renewal.ttlMs, sendAs) : sendRenew(owned, renewal.ttlMs);
   const shortenLeases = (): void => {
     if (exact) for (const { lease, locks } of affected) lease.shorten({ ...renewal, locks });
   };
@@ -148,13 +193,13 @@ export async function renewLease(
   for (const { lease, locks } of affected) lease.trackRenewal(command, { ...renewal, locks });
   // On a connection pool, a later renewal can overtake this command, so the shorter TTL is applied again.
   const result = await command.finally(shortenLeases).catch((error: unknown) => {
-    throw new LockUnavailableError(owned.key, 'renew', error);
+    throw sendAs === 'once' ? error : new LockUnavailableError(owned.key, 'renew', error);
   });
   if (result === 'renewed') return true;
   if (affected.every(({ lease }) => lease.isLeftToExpire)) announceLoss(owned, result, 'renewal');
   return false;
 }
 
-function announceLoss({ key }: OwnedLock, reason: Lost['reason'], at: Lost['at']): void {
+function announceLoss({ key }: StoredLock, reason: Lost['reason'], at: Lost['at']): void {
   announce({ type: 'lost', key, reason, at, holdMs: null, stalledMs: 0 });
 }

@@ -1,10 +1,14 @@
 /** Tokens: at least 122 random bits, one for each acquisition. */
+import { toRedisString } from './arguments.js';
 import { builtin } from './node.js';
 
 /** Ends the tokens of every version of this package. */
 export const PACKAGE_MARK = '~';
 /** Ends the tokens of holders that serve the current waiting queue. Older tokens contain no dot. */
 export const TOKEN_MARK = `.${PACKAGE_MARK}`;
+
+export const isPackageToken = (token: unknown): boolean =>
+  toRedisString(token)?.endsWith(PACKAGE_MARK) === true;
 
 /** Base64url characters, of 6 random bits each. */
 const TOKEN_LENGTH = 22;

@@ -108,6 +108,20 @@ test('after a test has faked the time while it used a lock, leases are renewed a
   expect(locks.stats().acquired).toBe(3);
 });
 
+test('a test that advances fake timers while a command is on its way causes no timeout', async () => {
+  const locks = createLocks(redis, { ttlMs: 600_000 });
+  vi.useFakeTimers();
+  try {
+    const acquiring = locks.acquire('advanced');
+    vi.advanceTimersByTime(10_000);
+    const releasing = (await acquiring).release();
+    vi.advanceTimersByTime(10_000);
+    expect(await releasing).toEqual({ released: true });
+  } finally {
+    vi.useRealTimers();
+  }
+});
+
 describe('a change of the system time', () => {
   test('loses no lease', async () => {
     const now = Date.now.bind(Date);

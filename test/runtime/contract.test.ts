@@ -28,7 +28,7 @@ import {
 import { until } from '../support/until.js';
 import { renameKeys } from '../support/wrappers.js';
 
-interface Subject extends Pick<ClientKind, 'keyPrefix'> {
+interface Subject extends Pick<ClientKind, 'keyPrefix' | 'hangsWhenClosed'> {
   name: string;
   /** It has no method that takes a script, so there is nothing to wrap. */
   hasOwnAdapter?: boolean;
@@ -38,7 +38,14 @@ interface Subject extends Pick<ClientKind, 'keyPrefix'> {
 }
 
 /** What every client must do, on whatever server. Runs beside those of other clients, and one test after the other. */
-function contract({ name, hasOwnAdapter, keyPrefix: prefix = '', connect, somebody }: Subject): void {
+function contract({
+  name,
+  hasOwnAdapter,
+  hangsWhenClosed,
+  keyPrefix: prefix = '',
+  connect,
+  somebody,
+}: Subject): void {
   describe(name, { concurrent: true }, () => {
     describe('', { concurrent: false }, () => {
       let connected: Connected;
@@ -295,11 +302,16 @@ function contract({ name, hasOwnAdapter, keyPrefix: prefix = '', connect, somebo
           });
         });
 
-        test('a release of code that handles errors rejects as a DEL would', async () => {
-          closed.close();
-          const release = releaseLease(closed.client, key, 'a-token', { throws: true });
-          await expect(release).rejects.toThrow(LockUnavailableError);
-        });
+        test.skipIf(hangsWhenClosed)(
+          'a release of code that handles errors rejects as a DEL would',
+          async () => {
+            closed.close();
+            const release = releaseLease(closed.client, key, 'a-token', { throws: true });
+            const error = await release.catch((thrown: unknown) => thrown);
+            expect(error).toBeInstanceOf(Error);
+            expect(error).not.toBeInstanceOf(LockUnavailableError);
+          },
+        );
       });
     });
   });

@@ -28,6 +28,8 @@ export interface ClientKind {
   keyPrefix?: string;
   /** Without a connection, it can't tell a request that never arrived from one whose answer is missing. */
   overHttp?: boolean;
+  /** Its commands never settle once it is closed. */
+  hangsWhenClosed?: boolean;
   connect: (url: string) => Promise<Connected>;
 }
 
@@ -142,6 +144,7 @@ export const clientKinds: readonly ClientKind[] = [
     library: 'ioredis 5',
     topology: 'Cluster',
     with: 'keyPrefix and auto-pipelining',
+    hangsWhenClosed: true,
     keyPrefix: 'app:',
     connect: (url) =>
       ioredis(new ioredis5.Cluster([url], { ...PATIENT, keyPrefix: 'app:', enableAutoPipelining: true })),

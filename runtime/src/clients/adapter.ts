@@ -4,6 +4,9 @@ import type { Script } from '../scripts/template.js';
 /** One client, or a quorum of independent servers. */
 export type RedisAdapter = ClientAdapter | QuorumAdapter;
 
+/** The runtime's own arguments are strings. An application's token may be anything that its client accepts. */
+export type ScriptArgument = string | number | boolean | object;
+
 export interface Subscription {
   /** Resolves once subscribed. It may never settle if the server is unresponsive. */
   readonly opened: Promise<unknown>;
@@ -37,12 +40,21 @@ interface Connection {
   readonly showsResends?: boolean;
   /** @internal The client rejects a command while it has this many pending. */
   readonly maxPending?: number | undefined;
+  /** @internal Returns what a script has to be given to receive the value that the client's SET stores. By default, `stringifyNumber`. */
+  readonly toArgument?: (token: ScriptArgument) => ScriptArgument;
 }
 
 /** The runtime defines nothing on the user's client. */
 export interface ClientAdapter extends Connection {
   /** `script` describes the text, for a store that cannot run Lua. */
-  eval(text: string, keys: readonly string[], args: readonly string[], script: Script): Promise<unknown>;
+  eval(
+    text: string,
+    keys: readonly string[],
+    args: readonly ScriptArgument[],
+    script: Script,
+  ): Promise<unknown>;
+  /** @internal Only if `eval` differs from the application's own EVAL, for example by resending. */
+  evalOnce?: SendScript;
   evalSha?: SendScript | undefined;
   /** @internal True while a wrapper is in the way. It may rename keys in EVAL alone, so it gets no EVALSHA, and it may resend commands. */
   isWrapped?(): boolean;
@@ -63,15 +75,23 @@ export interface QuorumAdapter extends Connection {
 export const membersOf = (redis: RedisAdapter): readonly ClientAdapter[] =>
   'nodes' in redis ? redis.nodes : [redis];
 
+/** The SET of node-redis stores the digits of a number, but its EVAL refuses one. */
+export const stringifyNumber = (token: ScriptArgument): ScriptArgument =>
+  typeof token === 'number' ? String(token) : token;
+
 /** The property under which a custom client, such as `InMemoryRedis`, provides its adapter. */
 export const ADAPTER = Symbol.for('lockproof.adapter');
 
-type SendScript = (textOrSha: string, keys: readonly string[], args: readonly string[]) => Promise<unknown>;
+type SendScript = (
+  textOrSha: string,
+  keys: readonly string[],
+  args: readonly ScriptArgument[],
+) => Promise<unknown>;
 
 export type Scripting = Record<'eval' | 'evalSha', SendScript>;
 
 /** Runs scripts on a client that takes whole commands. */
-export function byCommand(send: (command: string, args: string[]) => Promise<unknown>): Scripting {
+export function byCommand(send: (command: string, args: ScriptArgument[]) => Promise<unknown>): Scripting {
   const call =
     (command: string): SendScript =>
     (script, keys, args) =>

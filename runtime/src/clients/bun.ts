@@ -1,6 +1,6 @@
 /** Bun's built-in client. Every version has `send`. */
 import { systemClock } from '../clock.js';
-import { byCommand, type ClientAdapter } from './adapter.js';
+import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.js';
 import { withResend } from './resend.js';
 import { detectStandIn } from './stand-ins.js';
 
@@ -12,7 +12,7 @@ export interface BunClient {
 }
 
 interface Callable {
-  send(command: string, args: string[]): Promise<unknown>;
+  send(command: string, args: ScriptArgument[]): Promise<unknown>;
 }
 
 export function bun(client: BunClient): ClientAdapter {

@@ -1,6 +1,6 @@
 /** valkey-glide 2, single and cluster. It routes a script by its first key, and rejects when the connection is lost. */
 import { systemClock } from '../clock.js';
-import { byCommand, type ClientAdapter } from './adapter.js';
+import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.js';
 import { withResend } from './resend.js';
 import { detectStandIn } from './stand-ins.js';
 
@@ -14,7 +14,7 @@ interface Callable {
   isClosed?: boolean;
   /** Present only on a Cluster client. */
   invokeScriptWithRoute?: unknown;
-  customCommand(command: string[]): Promise<unknown>;
+  customCommand(command: ScriptArgument[]): Promise<unknown>;
 }
 
 export function glide(client: GlideClient): ClientAdapter {

@@ -2,7 +2,7 @@
 import type { Writable } from 'node:stream';
 import { systemClock } from '../clock.js';
 import { emitWarning } from '../warnings.js';
-import type { ClientAdapter } from './adapter.js';
+import type { ClientAdapter, ScriptArgument } from './adapter.js';
 import { detectStandIn } from './stand-ins.js';
 
 /** The methods that the runtime calls. */
@@ -21,13 +21,13 @@ interface Callable {
   options?: { keyPrefix?: string; sentinels?: unknown[] | null; failoverDetector?: boolean };
   duplicate(options: object): SubscribingClient | Promise<SubscribingClient>;
   nodes(role: 'master'): Callable[] | Promise<Callable[]>;
-  eval(script: string, keys: number, ...rest: string[]): Promise<unknown>;
+  eval(script: string, keys: number, ...rest: ScriptArgument[]): Promise<unknown>;
   connector?: object;
   /** Present only on a Cluster client. */
   connectionPool?: { getNodes(): Callable[] };
   /** Present only on ioredis-mock. */
   shaScripts?: object;
-  evalsha(sha: string, keys: number, ...rest: string[]): Promise<unknown>;
+  evalsha(sha: string, keys: number, ...rest: ScriptArgument[]): Promise<unknown>;
 }
 
 interface SubscribingClient {
@@ -77,6 +77,8 @@ export function ioredis(client: IoredisClient): ClientAdapter {
     isMock: () => shaScripts !== undefined || standIn.isMock(),
     eval: (script, keys, args) => callable.eval(script, keys.length, ...keys, ...args),
     evalSha,
+    // Versions 5 and 6 write a number above the safe integers differently, so that is left to them.
+    toArgument: (token) => token,
     isCluster: callable.isCluster === true,
     subscribe(channel, onMessage, onEnd) {
       let subscriber: SubscribingClient | undefined;

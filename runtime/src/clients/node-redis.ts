@@ -2,7 +2,7 @@
 import { systemClock } from '../clock.js';
 import { builtin } from '../node.js';
 import { emitWarning } from '../warnings.js';
-import type { ClientAdapter } from './adapter.js';
+import type { ClientAdapter, ScriptArgument } from './adapter.js';
 import { withResend } from './resend.js';
 import { detectStandIn } from './stand-ins.js';
 
@@ -15,7 +15,7 @@ export interface NodeRedisClient {
 
 interface Call {
   keys: readonly string[];
-  arguments: readonly string[];
+  arguments: readonly ScriptArgument[];
 }
 
 interface SingleClient {
@@ -52,7 +52,8 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
   const isCluster = callable.nodeClient !== undefined;
   const needsRoute = isCluster && callable.commandsExecutor !== undefined;
   const sendBy =
-    (method: 'eval' | 'evalSha') => (script: string, keys: readonly string[], args: readonly string[]) =>
+    (method: 'eval' | 'evalSha') =>
+    (script: string, keys: readonly string[], args: readonly ScriptArgument[]) =>
       callable[method](needsRoute ? carryKeys(script, keys) : script, { keys, arguments: args });
   return {
     library: 'node-redis',

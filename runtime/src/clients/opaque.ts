@@ -4,10 +4,9 @@
  */
 import { systemClock } from '../clock.js';
 import { orUndefined } from '../proxies.js';
-import type { ClientAdapter } from './adapter.js';
+import type { ClientAdapter, ScriptArgument } from './adapter.js';
 import { carryKeys } from './node-redis.js';
 import { hasMockFunction } from './stand-ins.js';
-import { throwRedacted } from './upstash.js';
 
 /** A mock needs only `eval`, as ioredis defines it. */
 export interface EvalOnlyClient {
@@ -21,14 +20,13 @@ type Convention = (
   invoke: Invoke,
   script: string,
   keys: readonly string[],
-  args: readonly string[],
+  args: readonly ScriptArgument[],
 ) => unknown;
 
 const asNodeRedis: Convention = (invoke, script, keys, args) =>
   invoke('eval', carryKeys(script, keys), { keys, arguments: args });
 
-const asUpstash: Convention = (invoke, script, keys, args) =>
-  Promise.resolve(invoke('eval', script, keys, args)).catch(throwRedacted);
+const asUpstash: Convention = (invoke, script, keys, args) => invoke('eval', script, keys, args);
 
 /** Those of ioredis, node-redis, valkey-glide and Bun. */
 const CONVENTIONS: readonly Convention[] = [

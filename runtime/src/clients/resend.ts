@@ -3,7 +3,7 @@ import type { ClientAdapter, Scripting } from './adapter.js';
 import { kindOf } from './error-kinds.js';
 
 /** Resends an interrupted command once. The token makes every command safe to repeat. */
-export function withResend(client: Scripting): Scripting & Pick<ClientAdapter, 'connection'> {
+export function withResend(client: Scripting): Scripting & Pick<ClientAdapter, 'connection' | 'evalOnce'> {
   let resends = 0;
   const resendOnce =
     <Call extends unknown[]>(send: (...call: Call) => Promise<unknown>) =>
@@ -21,6 +21,7 @@ export function withResend(client: Scripting): Scripting & Pick<ClientAdapter, '
   return {
     connection: () => resends,
     eval: resendOnce(client.eval),
+    evalOnce: client.eval,
     evalSha: resendOnce(client.evalSha),
   };
 }

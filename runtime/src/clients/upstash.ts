@@ -1,6 +1,6 @@
 /** @upstash/redis and @vercel/kv: Redis over HTTP. The client retries a request that got no response. */
 import { systemClock } from '../clock.js';
-import { byCommand, type ClientAdapter } from './adapter.js';
+import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.js';
 import { hasMockFunction } from './stand-ins.js';
 
 /** The methods that identify this client. */
@@ -11,17 +11,15 @@ export interface UpstashClient {
 }
 
 interface Callable {
-  client: { request(request: { body: string[] }): Promise<{ result?: unknown; error?: string }> };
-  eval(script: string, keys: readonly string[], args: readonly string[]): Promise<unknown>;
+  client: { request(request: { body: ScriptArgument[] }): Promise<{ result?: unknown; error?: string }> };
+  eval(script: string, keys: readonly string[], args: readonly ScriptArgument[]): Promise<unknown>;
 }
 
 export function upstash(client: UpstashClient): ClientAdapter {
   const callable = client as unknown as Callable;
   // The library's own `eval` would hold a lock command in a pipeline with the application's, so that gets a request of its own.
   const direct = byCommand(async (command, args) => {
-    const { result, error } = await callable.client
-      .request({ body: [command, ...args] })
-      .catch(throwRedacted);
+    const { result, error } = await callable.client.request({ body: [command, ...args] });
     if (error !== undefined) throw new Error(error);
     return result;
   });
@@ -35,13 +33,9 @@ export function upstash(client: UpstashClient): ClientAdapter {
     isWrapped,
     isMock: () => hasMockFunction(client, 'eval'),
     ...direct,
-    eval: (script, keys, args) =>
-      Promise.resolve((isWrapped() ? callable : direct).eval(script, keys, args)).catch(throwRedacted),
+    eval: (script, keys, args) => (isWrapped() ? callable : direct).eval(script, keys, args),
+    evalOnce: (script, keys, args) => callable.eval(script, keys, args),
+    // The library stores objects, buffers included, as JSON.
+    toArgument: (token) => (typeof token === 'object' ? JSON.stringify(token) : token),
   };
-}
-
-/** Error messages end with the whole command, which includes the token. */
-export function throwRedacted(error: unknown): never {
-  const text = error instanceof Error ? error.message : String(error);
-  throw new Error(text.replace(/, command was: .*/s, ''));
 }

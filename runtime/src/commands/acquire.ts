@@ -1,7 +1,7 @@
 import { SAME_TAG_HINT, type LockTarget, type OwnedLock } from '../keys.js';
 import { NoMajorityError } from '../quorum.js';
 import { ACQUIRE, RENEW, STORE_FENCE } from '../scripts/index.js';
-import type { WaitMode } from '../scripts/protocol.js';
+import { ONLY_JOINS, type WaitMode } from '../scripts/protocol.js';
 import { parseInteger } from '../scripts/replies.js';
 import { runScript, runWithFallback } from '../scripts/run.js';
 import { withTimeout } from '../timeout.js';
@@ -12,6 +12,8 @@ export interface QueueRequest {
   channel: string;
   mode: WaitMode;
   waitedMs: number;
+  /** Join a queue that exists, but create none. */
+  onlyJoins?: boolean;
 }
 
 export interface BusyReply {
@@ -31,6 +33,7 @@ export function sendAcquire(
   const { redis, locks, fences } = owned;
   const args = [owned.token, String(ttlMs)];
   if (queue) args.push(queue.channel, queue.mode, String(Math.round(queue.waitedMs)));
+  if (queue?.onlyJoins) args.push(ONLY_JOINS);
   let command = runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args);
   if (locks.length > 1 && !redis.isCluster) command = confirmSameShard(owned, command);
   if ('nodes' in redis) command = confirmQuorum(owned, command);

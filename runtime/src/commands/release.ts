@@ -1,7 +1,7 @@
 import { membersOf, type ClientAdapter, type RedisAdapter } from '../clients/adapter.js';
 import { isPermanent } from '../clients/error-kinds.js';
 import { LockUnavailableError } from '../errors.js';
-import { receiptKeysOf, type OwnedLock } from '../keys.js';
+import { receiptKeysOf, type StoredLock } from '../keys.js';
 import {
   DROP_RECEIPT,
   LEAVE,
@@ -13,9 +13,9 @@ import {
 import { RELEASED_BEFORE_WAITERS, RELEASED_TO_POLLERS } from '../scripts/protocol.js';
 import { APART_MARK } from '../scripts/receipt.js';
 import { newCommandId, parseInteger, treatsAsMock } from '../scripts/replies.js';
-import { runScript, runWithFallback, type SendAs } from '../scripts/run.js';
-import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
-import { PACKAGE_MARK } from '../token.js';
+import { asText, runScript, runWithFallback, type SendAs } from '../scripts/run.js';
+import { COMMAND_TIMEOUT_MS, withTimeoutUnlessOnce } from '../timeout.js';
+import { isPackageToken } from '../token.js';
 import { shouldOpenHandover, yieldedLocks } from '../waiting/fairness.js';
 import { warnReleaseFailed } from '../warnings.js';
 
@@ -47,9 +47,9 @@ interface ReleaseRequest {
   isByToken?: boolean;
 }
 
-/** Releases a lock and wakes the next waiter. Never rejects; a failed release is retried in the background. */
+/** Releases a lock and wakes the next waiter. Never rejects; a failed release is retried in the background, unless it is sent `once`. */
 export async function sendRelease(
-  owned: OwnedLock,
+  owned: StoredLock,
   { holdMs = 0, timeoutMs = COMMAND_TIMEOUT_MS, sendAs, isByToken = false }: ReleaseRequest,
 ): Promise<ReleaseResult> {
   const { redis, locks } = owned;
@@ -63,34 +63,39 @@ export async function sendRelease(
     const command = receipt
       ? runWithReceipt(owned, handover, sendAs, receipt)
       : runRelease(owned, handover, sendAs);
-    reply = parseInteger(await withTimeout(redis.clock, command, timeoutMs));
+    reply = parseInteger(await withTimeoutUnlessOnce(redis.clock, command, timeoutMs, sendAs));
   } catch (cause) {
-    releaseOrphan(owned);
+    if (sendAs !== 'once') releaseOrphan(owned);
     const error = new LockUnavailableError(owned.key, 'release', cause);
     return { outcome: { released: false, reason: 'unconfirmed' }, error };
   }
   if (reply === RELEASED_TO_POLLERS) for (const lock of locks) yieldedLocks.add(redis, lock);
   if (reply === RELEASED_BEFORE_WAITERS) runScript(owned, LEAVE, [''], 'text').catch(() => undefined);
-  if (reply > 0 && receipt) await dropReceipt(owned, receipt);
+  if (reply > 0 && receipt) await dropReceipt(owned, receipt, sendAs);
   if (reply > 0) return { outcome: { released: true } };
   // After a reconnect the script may have run twice, and the second run proves no loss.
   let mayHaveRunTwice = redis.connection?.() !== connection;
   // Without a receipt, a client that hides its reconnects leaves only the lease's deadline as evidence.
   if (!mayHaveRunTwice && mayResend && !isByToken && !redis.showsResends)
-    mayHaveRunTwice = !receipt || !(await dropReceipt(owned, receipt));
+    mayHaveRunTwice = !receipt || !(await dropReceipt(owned, receipt, sendAs));
   if (mayHaveRunTwice) return { outcome: { released: false, reason: 'unconfirmed' } };
   return { outcome: { released: false, reason: reply === 0 ? 'taken' : 'absent' } };
 }
 
-function runRelease(owned: OwnedLock, handover: string, sendAs?: SendAs, receipt?: string): Promise<unknown> {
+function runRelease(
+  owned: StoredLock,
+  handover: string,
+  sendAs?: SendAs,
+  receipt?: string,
+): Promise<unknown> {
   const { redis, token, locks, queues, fences } = owned;
   const args = receipt ? [token, handover, receipt] : handover ? [token, handover] : [token];
   const isForeign =
-    locks.length === 1 && fences.length === 0 && !token.endsWith(PACKAGE_MARK) && !('nodes' in redis);
+    locks.length === 1 && fences.length === 0 && !isPackageToken(token) && !('nodes' in redis);
   const keys = receipt ? { ...owned, receipts: declareReceipt(owned, receipt) } : owned;
   if (!isForeign) return runWithFallback(keys, receipt ? RELEASE_WITH_RECEIPT : RELEASE, args, sendAs);
   const script = receipt ? RELEASE_FOREIGN_WITH_RECEIPT : RELEASE_FOREIGN;
-  return runWithFallback({ ...keys, queues: queues.slice(1) }, script, args, 'text');
+  return runWithFallback({ ...keys, queues: queues.slice(1) }, script, args, asText(sendAs));
 }
 
 /** Clients of a proxy that rejects scripts with computed keys, as Alibaba Cloud's does. */
@@ -99,12 +104,12 @@ const refusesReceipts = new WeakSet<RedisAdapter>();
 const mayResendCommands = (redis: ClientAdapter): boolean =>
   (!redis.isDirect || redis.isWrapped?.() === true) && !treatsAsMock(redis);
 
-const declareReceipt = (owned: OwnedLock, receipt: string): string[] =>
+const declareReceipt = (owned: StoredLock, receipt: string): string[] =>
   receipt.endsWith(APART_MARK) ? [] : receiptKeysOf(owned, receipt);
 
 /** Gets the first run's result however often the client sends the release. */
 async function runWithReceipt(
-  owned: OwnedLock,
+  owned: StoredLock,
   handover: string,
   sendAs: SendAs | undefined,
   receipt: string,
@@ -127,11 +132,11 @@ const DROP_TIMEOUT_MS = 1_000;
  *
  * @returns true only if the server has shown that it keeps receipts
  */
-function dropReceipt(owned: OwnedLock, receipt: string): Promise<boolean> {
+function dropReceipt(owned: StoredLock, receipt: string, sendAs?: SendAs): Promise<boolean> {
   const { redis, locks } = owned;
   const keys = { redis, locks: locks.slice(0, 1), receipts: declareReceipt(owned, receipt) };
-  const command = runWithFallback(keys, DROP_RECEIPT, [receipt], 'text');
-  return withTimeout(redis.clock, command, DROP_TIMEOUT_MS).then(
+  const command = runWithFallback(keys, DROP_RECEIPT, [receipt], asText(sendAs));
+  return withTimeoutUnlessOnce(redis.clock, command, DROP_TIMEOUT_MS, sendAs).then(
     (reply) => Number(reply) > 0,
     () => false,
   );
@@ -139,7 +144,7 @@ function dropReceipt(owned: OwnedLock, receipt: string): Promise<boolean> {
 
 /** Returns the outcome. A failure is never silent: it is thrown on request, and emits a warning otherwise. */
 export function reportRelease(
-  { redis }: OwnedLock,
+  { redis }: StoredLock,
   { outcome, error }: ReleaseResult,
   throws: boolean,
 ): ReleaseOutcome {
@@ -157,7 +162,7 @@ const LAST_RETRY_MS = 32_000;
  *
  * @param stopsIfRefused for an acquire that was itself refused: on a server that forbids locks, retries would only add load
  */
-export function releaseOrphan(owned: OwnedLock, { stopsIfRefused = false } = {}): void {
+export function releaseOrphan(owned: StoredLock, { stopsIfRefused = false } = {}): void {
   let isRefused = false;
   const release = (): Promise<boolean> =>
     runWithFallback(owned, RELEASE, [owned.token]).then(

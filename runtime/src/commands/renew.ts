@@ -1,11 +1,11 @@
-import type { QuorumAdapter, RedisAdapter } from '../clients/adapter.js';
-import type { OwnedLock } from '../keys.js';
+import type { QuorumAdapter, RedisAdapter, ScriptArgument } from '../clients/adapter.js';
+import type { OwnedLock, StoredLock } from '../keys.js';
 import { voteOn } from '../quorum.js';
 import { ACQUIRE, RENEW, ROTATE, SET_TTL } from '../scripts/index.js';
 import { parseInteger } from '../scripts/replies.js';
-import { runScript, runWithFallback } from '../scripts/run.js';
-import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
-import { PACKAGE_MARK } from '../token.js';
+import { runScript, runWithFallback, type SendAs } from '../scripts/run.js';
+import { COMMAND_TIMEOUT_MS, withTimeout, withTimeoutUnlessOnce } from '../timeout.js';
+import { isPackageToken } from '../token.js';
 import { storeQuorumFence } from './acquire.js';
 import { releaseOrphan } from './release.js';
 
@@ -22,14 +22,14 @@ function parseRenewal(reply: unknown): RenewalResult {
  * Two cases are left to the holder's release: with several keys, the others may still protect its work, and with the application's
  * own token, a later acquire may have stored the same one.
  */
-function releaseMinority(owned: OwnedLock): void {
+function releaseMinority(owned: StoredLock): void {
   const { redis, locks, token } = owned;
-  if ('nodes' in redis && locks.length === 1 && token.endsWith(PACKAGE_MARK)) releaseOrphan(owned);
+  if ('nodes' in redis && locks.length === 1 && isPackageToken(token)) releaseOrphan(owned);
 }
 
 /** Extends a lock. Rejects if the result is unknown. */
 export async function sendRenew(
-  owned: OwnedLock,
+  owned: StoredLock,
   ttlMs: number,
   timeoutMs = COMMAND_TIMEOUT_MS,
   isWanted: () => boolean = () => true,
@@ -44,8 +44,8 @@ export async function sendRenew(
 /** Restores the lock on a member that lost it once the majority has confirmed, so that a rolling restart ends no lease. */
 async function renewOnQuorum(
   quorum: QuorumAdapter,
-  owned: OwnedLock,
-  args: readonly string[],
+  owned: StoredLock,
+  args: readonly ScriptArgument[],
   isWanted: () => boolean,
 ): Promise<number> {
   const { locks, token } = owned;
@@ -66,10 +66,10 @@ async function renewOnQuorum(
   return status;
 }
 
-export async function sendSetTtl(owned: OwnedLock, ttlMs: number): Promise<RenewalResult> {
+export async function sendSetTtl(owned: StoredLock, ttlMs: number, sendAs: SendAs): Promise<RenewalResult> {
   const { redis, locks, token } = owned;
-  const command = runScript({ redis, locks }, SET_TTL, [token, String(ttlMs)], 'text');
-  const result = parseRenewal(await withTimeout(redis.clock, command, COMMAND_TIMEOUT_MS));
+  const command = runScript({ redis, locks }, SET_TTL, [token, String(ttlMs)], sendAs);
+  const result = parseRenewal(await withTimeoutUnlessOnce(redis.clock, command, COMMAND_TIMEOUT_MS, sendAs));
   if (result !== 'renewed') releaseMinority(owned);
   return result;
 }

@@ -28,7 +28,8 @@ const requireOwnership = (layout: KeyLayout, isForeign?: string): string => `
 
 /**
  * Returns the fencing token (1 without a fence), or `-(index + count * urgency)` for the 0-based index of a busy lock.
- * With queues, ARGV[3] is the client's channel, ARGV[4] its `WaitMode` and ARGV[5] the milliseconds waited so far.
+ * With queues, ARGV[3] is the client's channel, ARGV[4] its `WaitMode`, ARGV[5] the milliseconds waited so far, and ARGV[6] may be
+ * `ONLY_JOINS`.
  */
 export const ACQUIRE = defineScript('acquire', (layout) => {
   const { count, hasQueues } = layout;

@@ -34,12 +34,12 @@ export const isCurrentVersion = (value: string): string =>
 /** Older tokens are 22 base64url characters or a UUID, then the mark. Reservations have a channel prefix as well. */
 const HOLDER_IS_LEGACY = `#holder >= 23 and string.find(holder, '^[%w_:-]+${PACKAGE_MARK}$')`;
 
-/** Queues behind an older runtime. Reads `holder` and `since`; raises `urgency` while the client has an entry. */
+/** Queues behind an older runtime. Reads `holder`, `since` and `mayCreate`; raises `urgency` while the client has an entry. */
 export const joinLegacyQueue = ({ legacyQueue }: LuaKeys): string => `
   local entry, ttl = ${legacyEntry('ARGV[3]')}, redis.call('pttl', ${legacyQueue})
   if since and ARGV[4] ~= 'quorum' and ${HOLDER_IS_LEGACY} then
     local head = redis.pcall('zrange', ${legacyQueue}, 0, 0)[1] or ''
-    if ttl == -2 or ${isEntry('head')} then
+    if ttl == -2 and mayCreate or ${isEntry('head')} then
       redis.pcall('zadd', ${legacyQueue}, 'NX', since, entry)
       if ttl ~= -1 and ttl < ${QUEUE_TTL_MS} then redis.call('pexpire', ${legacyQueue}, ${QUEUE_TTL_MS}) end
       urgency = ${MAX_URGENCY}

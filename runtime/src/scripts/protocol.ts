@@ -21,5 +21,8 @@ export const RELEASED_BEFORE_WAITERS = 3;
 /** Precedes a lock's value in a reply, so that @upstash/redis does not parse the value as JSON. */
 export const VALUE_MARK = '~=';
 
+/** The argument by which an acquire that does not wait creates no queue. */
+export const ONLY_JOINS = 'join';
+
 /** How a waiting client finds out that the lock is free. A quorum client polls, and cannot use one server's reservation. */
 export type WaitMode = 'wake' | 'poll' | 'quorum';

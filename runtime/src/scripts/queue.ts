@@ -18,6 +18,7 @@ import {
 } from './legacy-queue.js';
 import {
   MAX_URGENCY,
+  ONLY_JOINS,
   QUEUE_TTL_MS,
   RELEASED_TO_POLLERS,
   REMOTE_CHANNEL_PREFIX,
@@ -56,7 +57,10 @@ export const enqueue = (keys: LuaKeys): string => `
   local lead = state and tonumber(string.match(state, '^%-?%d+') or '')
   local time, urgency = redis.pcall('time'), 0
   local since = time[1] and time[1] * 1000 + time[2] / 1000 - ARGV[5]
-  if not ${isCurrentVersion('holder')} then
+  local mayCreate = ARGV[6] ~= '${ONLY_JOINS}'
+  if not mayCreate and redis.pcall('exists', ${keys.queue}) ~= 1 then
+    lead = 0
+  elseif not ${isCurrentVersion('holder')} then
     lead = math.min((lead or 0) + 1, ${MAX_URGENCY})
     redis.call('set', ${keys.queue}, lead, 'PX', ${FOREIGN_HOLDER_MS})
   elseif lead then

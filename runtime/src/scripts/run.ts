@@ -1,6 +1,7 @@
 /** Sends scripts, and falls back to fewer keys where a server refuses the companion keys. */
-import type { ClientAdapter, RedisAdapter } from '../clients/adapter.js';
+import type { ClientAdapter, RedisAdapter, ScriptArgument } from '../clients/adapter.js';
 import { kindOf } from '../clients/error-kinds.js';
+import { redactCommand } from '../clients/redact.js';
 import type { LockTarget } from '../keys.js';
 import { voteOn } from '../quorum.js';
 import { ACQUIRE, NEXT_FENCE, ROTATE } from './index.js';
@@ -17,8 +18,15 @@ export class ClientClosedError extends Error {
 type ScriptKeys = Pick<LockTarget, 'redis' | 'locks'> &
   Partial<Record<'queues' | 'fences' | 'receipts', readonly string[]>>;
 
-/** `text` always takes one round trip, so the command runs before whatever the caller sends next, such as QUIT. */
-export type SendAs = 'hash' | 'text';
+/**
+ * - `hash`: by EVALSHA, and as text if the server lacks the script.
+ * - `text`: always takes one round trip, so the command runs before whatever the caller sends next, such as QUIT.
+ * - `once`: as the application's own EVAL. The client alone decides whether it is resent, how long it may take, and how it fails.
+ */
+export type SendAs = 'hash' | 'text' | 'once';
+
+/** For a command that must not go by its hash. */
+export const asText = (sendAs?: SendAs): SendAs => (sendAs === 'once' ? sendAs : 'text');
 
 const NONE: readonly string[] = [];
 
@@ -26,11 +34,11 @@ const NONE: readonly string[] = [];
 export function runScript(
   { redis, locks, queues = NONE, fences = NONE, receipts = NONE }: ScriptKeys,
   template: ScriptTemplate,
-  args: readonly string[],
+  args: readonly ScriptArgument[],
   sendAs: SendAs = 'hash',
   recover?: (error: unknown) => Promise<unknown>,
 ): Promise<unknown> {
-  if (redis.isClosed()) return Promise.reject(new ClientClosedError(redis.library));
+  if (sendAs !== 'once' && redis.isClosed()) return Promise.reject(new ClientClosedError(redis.library));
   const isRelease = template.scriptName === 'release';
   if ('nodes' in redis) {
     // The vote does not wait for a slow member, so an acquire resent after NOSCRIPT could land behind its release.
@@ -53,12 +61,13 @@ export function runScript(
   const argv = id ? [...args, id] : args;
   const verify = id ? (reply: unknown): unknown => verifyReply(redis, id, reply) : null;
   const isFirstRelease = isRelease && markFirstUse(redis, script);
-  if (sendAs === 'text' || script.sha === null || !redis.evalSha || isFirstRelease || redis.isWrapped?.()) {
-    return sendText(redis, script, keys, argv).then(verify, recover);
+  if (sendAs !== 'hash' || script.sha === null || !redis.evalSha || isFirstRelease || redis.isWrapped?.()) {
+    return sendText(redis, script, keys, argv, sendAs).then(verify, recover);
   }
   // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.
   return redis.evalSha(script.sha, keys, argv).then(verify, (error: unknown) => {
-    if (kindOf(error) === 'noScript') return sendText(redis, script, keys, argv).then(verify, recover);
+    if (kindOf(error) === 'noScript')
+      return sendText(redis, script, keys, argv, sendAs).then(verify, recover);
     redactCommand(error);
     if (recover) return recover(error);
     throw error;
@@ -69,12 +78,14 @@ async function sendText(
   redis: ClientAdapter,
   script: Script,
   keys: readonly string[],
-  args: readonly string[],
+  args: readonly ScriptArgument[],
+  sendAs: SendAs,
 ): Promise<unknown> {
   try {
+    if (sendAs === 'once' && redis.evalOnce) return await redis.evalOnce(script.text, keys, args);
     return await redis.eval(script.text, keys, args, script);
   } catch (error) {
-    throw redactCommand(error);
+    throw redactCommand(error, sendAs === 'once');
   }
 }
 
@@ -93,12 +104,6 @@ function markFirstUse(redis: ClientAdapter, script: Script): boolean {
   return true;
 }
 
-/** ioredis attaches the command to its errors, which would put the token in logs. */
-function redactCommand(error: unknown): unknown {
-  if (error instanceof Error && 'command' in error) delete error.command;
-  return error;
-}
-
 /** How long a client sends single keys after a Cluster refused several during a slot migration. */
 const MIGRATION_MS = 5_000;
 const migratingUntil = new WeakMap<RedisAdapter, number>();
@@ -107,19 +112,19 @@ const migratingUntil = new WeakMap<RedisAdapter, number>();
 export function runWithFallback(
   keys: ScriptKeys,
   template: ScriptTemplate,
-  args: readonly string[],
+  args: readonly ScriptArgument[],
   sendAs?: SendAs,
 ): Promise<unknown> {
   const { redis, queues = NONE, fences = NONE, receipts = NONE } = keys;
   const optionalKeys = queues.length + receipts.length;
   if (optionalKeys + fences.length === 0) return runScript(keys, template, args, sendAs);
   const until = redis.isCluster ? migratingUntil.get(redis) : undefined;
-  if (until !== undefined && redis.clock.now() < until) return runSeparately(keys, template, args);
+  if (until !== undefined && redis.clock.now() < until) return runSeparately(keys, template, args, sendAs);
   return runScript(keys, template, args, sendAs, (error) => {
     const kind = kindOf(error);
     if (redis.isCluster && (kind === 'migrating' || kind === 'slowOrMigrating')) {
       migratingUntil.set(redis, redis.clock.now() + MIGRATION_MS);
-      return runSeparately(keys, template, args);
+      return runSeparately(keys, template, args, sendAs);
     }
     if (optionalKeys === 0 || kind !== 'keysRefused') throw error;
     return runWithFallback({ ...keys, queues: NONE, receipts: NONE }, template, args, sendAs);
@@ -130,9 +135,10 @@ export function runWithFallback(
 async function runSeparately(
   { redis, locks, fences = NONE }: ScriptKeys,
   template: ScriptTemplate,
-  args: readonly string[],
+  args: readonly ScriptArgument[],
+  sendAs: SendAs | undefined,
 ): Promise<unknown> {
-  const reply = await runScript({ redis, locks }, template, args, 'text');
+  const reply = await runScript({ redis, locks }, template, args, asText(sendAs));
   const needsFence = fences.length > 0 && template.scriptName !== 'release' && Number(reply) > 0;
   return needsFence ? runScript({ redis, locks: fences }, NEXT_FENCE, [], 'text') : reply;
 }

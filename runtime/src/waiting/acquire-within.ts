@@ -59,7 +59,7 @@ export async function acquireWithin(
         const reply = await attempt.catch((error: unknown) => {
           if (wait.leftMs === 0 || !(error instanceof LockUnavailableError && isTransient(error)))
             throw error;
-          timeoutMs *= 2;
+          timeoutMs = Math.min(2 * timeoutMs, Math.max(options.ttlMs, ATTEMPT_TIMEOUT_MS));
           return { lock, urgency };
         });
         if ('owned' in reply) {

@@ -26,6 +26,24 @@ test('a single attempt is not repeated after it has used up its time', async () 
   expect(sent).toHaveBeenCalledTimes(2);
 });
 
+test('a grant that comes after its TTL is no lease, and the acquire tries again within its 2 s', async () => {
+  const redis = await faulty.connect();
+  const events = await faulty.watch('short');
+  faulty.proxy.holdReplies();
+  const acquiring = acquireLease(redis, 'short', { ttlMs: 500 });
+  await until('the first grant has expired', () => events.includes('expired'));
+  faulty.proxy.flow();
+  const lease = await acquiring;
+  expect(lease.held).toBe(true);
+  expect(await faulty.direct.get('short')).toBe(lease.token);
+});
+
+test('a single attempt gives Redis 2 s, whatever the TTL', async () => {
+  const redis = await faulty.connect();
+  faulty.proxy.holdRequests();
+  await expect(acquireLease(redis, 'silent', { ttlMs: 100 })).rejects.toThrow('no reply within 2000 ms');
+});
+
 describe('an acquire that is given up and lands later leaves no orphan', () => {
   test('when the time to wait is over', async () => {
     const redis = await faulty.connect();

@@ -61,13 +61,13 @@ async function tryLock(
   return errors[0] ?? null;
 }
 
-const createAdapter = (send: Parameters<typeof byCommand>[0]): ClientAdapter => ({
+const createAdapter = (send: (command: string, args: string[]) => Promise<unknown>): ClientAdapter => ({
   library: 'doctor',
   clock: systemClock,
   keyPrefix: '',
   isClosed: () => false,
   isDirect: true,
-  ...byCommand(send),
+  ...byCommand((command, args) => send(command, args.map(String))),
 });
 
 /** The scripts silently fall back to polling when one of these commands is denied, so they are sent directly. None creates a key. */

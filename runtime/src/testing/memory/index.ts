@@ -1,5 +1,5 @@
 /** An in-memory Redis for locks, for tests that should neither wait nor start a server. */
-import { checkKey, checkTtl } from '../../arguments.js';
+import { checkKey, checkTtl, toRedisString } from '../../arguments.js';
 import { ADAPTER, type ClientAdapter } from '../../clients/adapter.js';
 import { systemClock, type Clock } from '../../clock.js';
 import { emulateScript } from './scripts.js';
@@ -13,6 +13,9 @@ export interface InMemoryRedisOptions {
    */
   clock?: VirtualClock | 'system';
 }
+
+/** The store holds only text, so a binary token matches no value. */
+const toText = (argument: unknown): string => toRedisString(argument) ?? '\0';
 
 /**
  * Pass it to `createLocks` and the functional forms in place of a client. Its keys exist in one process, so it tests how code
@@ -31,7 +34,9 @@ export class InMemoryRedis {
     this.#clock = clock === 'system' ? systemClock : clock;
     this.#store = new Store(() => this.#clock.now());
     const run: ClientAdapter['eval'] = (_text, keys, args, script) =>
-      this.#reply(() => emulateScript(script, { store: this.#store, keys, args, nowMs: this.#clock.now() }));
+      this.#reply(() =>
+        emulateScript(script, { store: this.#store, keys, args: args.map(toText), nowMs: this.#clock.now() }),
+      );
     this[ADAPTER] = {
       library: 'InMemoryRedis',
       clock: this.#clock,
