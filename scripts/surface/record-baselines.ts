@@ -15,7 +15,10 @@ function recordBaseline(program: string, files: Files): unknown {
       mkdirSync(dirname(join(cwd, name)), { recursive: true });
       writeFileSync(join(cwd, name), text);
     }
-    execFileSync(process.execPath, [program, 'check', '--baseline', 'known.json'], { cwd });
+    const check = (...flags: string[]): string =>
+      execFileSync(process.execPath, [program, 'check', ...flags], { cwd, encoding: 'utf8' });
+    // A release without this flag records a missing baseline by itself.
+    check('--baseline', 'known.json', ...(/--update-baseline/.exec(check('--help')) ?? []));
     return JSON.parse(readFileSync(join(cwd, 'known.json'), 'utf8'));
   } finally {
     rmSync(cwd, { recursive: true });

@@ -19,7 +19,7 @@ const levelsIn = async (document: OpenDocument) =>
 
 it('underlines a new use that no run follows, and goes on after a merge conflict', async () => {
   const { folder, open, write, changeOnDisk } = createWorkspace(server, { 'gate.ts': GATE });
-  await check(folder, '--no-eslint-config', '--baseline', 'known.json');
+  await check(folder, '--no-eslint-config', '--baseline', 'known.json', '--update-baseline');
   write('lockproof.config.json', '{ "baseline": "known.json" }');
   write('bill.ts', GATE_IMPORT + USES.decorator('bill'));
   expect(await levelsIn(await open('bill.ts'))).toEqual([ERROR]);
@@ -35,7 +35,7 @@ it('shows recorded findings as hints with their fixes, and new ones as problems'
     'mutex.js': MUTEX,
     'backup.js': mutexCaller('backup'),
   });
-  await check(folder, '--no-eslint-config', '--baseline', 'known.json');
+  await check(folder, '--no-eslint-config', '--baseline', 'known.json', '--update-baseline');
   write('lockproof.config.json', '{ "baseline": "known.json" }');
   write('sweep.js', mutexCaller('sweep'));
   const helper = await open('mutex.js');
@@ -56,7 +56,8 @@ it.each(['0.6.0', 'this version'] as const)(
   'underlines only the new caller of a wrapper that drops its work, with a baseline of %s',
   async (release) => {
     const { folder, open, write } = createWorkspace(server, writeRecorded('droppedWork', release));
-    await check(folder, '--no-eslint-config', '--baseline', FILE);
+    if (release === 'this version')
+      await check(folder, '--no-eslint-config', '--baseline', FILE, '--update-baseline');
     write('lockproof.config.json', `{ "baseline": "${FILE}" }`);
     write('app/pay.js', writeImport('droppedWork') + writeLock('droppedWork', 'pay'));
     const countProblems = async (file: string) =>

@@ -49,6 +49,7 @@ export type { Project };
 export type * from '../project/records/index.js';
 export { isAdvisory, isAssumption } from '../project/records/texts.js';
 export { explainUndecided, type Doubt } from '../project/verdict/obligations.js';
+export { isTracked } from '../workspace/tracked.js';
 export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.js';
 export { createProject, pageOf };
 

@@ -54,7 +54,7 @@ import { defineFact } from '../workspace/text-facts.js';
 import { MAX_FILE_BYTES } from '../project/model.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records/index.js';
-import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/records/texts.js';
+import { createGap, OUTCOMES } from '../project/records/texts.js';
 import { applyFormerRules } from './rule-layers.js';
 import { wordResult, type StoredFinding, type StoredResult, type Worded } from './wording.js';
 import { codeOf } from '../frontends/parse/components.js';
@@ -204,13 +204,7 @@ function describeSyntaxError(
   request: Subject,
   { message, lineNumber, mayBeValid }: Error & { lineNumber?: number | null; mayBeValid?: true },
 ): StoredResult {
-  if (mayBeValid) {
-    const message = UNKNOWN_SYNTAX[languageFor(request)];
-    return {
-      ...CLEAN,
-      outcome: { status: 'partial', reason: 'unknownSyntax', message, line: lineNumber ?? null },
-    };
-  }
+  if (mayBeValid) return fail(request, 'unknownSyntax', message, lineNumber);
   return fail(request, lineNumber === undefined ? 'internal' : 'syntax', message, lineNumber);
 }
 
@@ -244,11 +238,7 @@ function analyzeWithinBudget(request: SummaryRequest, file: OpenFile): StoredRes
     if (!(error instanceof QueryBudgetError)) throw error;
     const gap = describeSpentBudget(file, error);
     const line = gap.path === file.path ? gap.line : null;
-    return {
-      ...CLEAN,
-      outcome: { status: 'partial', reason: gap.kind, message: gap.message, line },
-      gaps: [gap],
-    };
+    return { ...fail(request, 'searchTooLarge', basename(gap.path), line), gaps: [gap] };
   }
 }
 

@@ -120,7 +120,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const bare = { path, config, settings, open: null, listeners: {}, hasFailed: false };
   if ('isLua' in sourceCode) return bare;
   // Other languages, such as JSON and CSS, have no scopes.
-  if (!sourceCode.scopeManager || (!settings.tests && workspace.isTest(path))) return null;
+  if (!sourceCode.scopeManager || (!settings.tests && workspace.isTest(path, sourceCode.text))) return null;
   const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
   const model = findModel(session, context, traits);
   const { text } = sourceCode;

@@ -1,4 +1,5 @@
 /** Runs a rule on the linted file, and passes its reports to ESLint. */
+import { basename } from 'node:path';
 import type { Rule } from 'eslint';
 import type { Model, OpenFile } from '../project/interfaces.js';
 import { OUTCOMES } from '../project/records/texts.js';
@@ -64,26 +65,25 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
   enabled.set(rule, given);
   const position = enabled.size;
   const check = (): void => {
-    if (linted.hasFailed || (overBudget.has(linted) && !rule.checkVerdicts)) return;
+    if (linted.hasFailed) return;
     if (model && position === 1) setRunningRules(model, runningRulesOf(linted));
     const error = attempt(() => {
       reportAll(context, checkFile({ rule, context, linted }, { ...given, ...options }));
-      if (position === enabled.size && !overBudget.has(linted)) reportAcrossFiles(linted);
+      if (position === enabled.size) reportAcrossFiles(linted);
     });
     dropTreesWhenIdle();
     if (!(error instanceof Error)) return;
-    if (error instanceof QueryBudgetError) return void overBudget.add(linted);
     linted.hasFailed = true;
-    if (model) model.hasFailed = true;
-    const message = fill(OUTCOMES.internal[settings.language], { detail: error.message });
+    const isOverBudget = error instanceof QueryBudgetError;
+    if (model && !isOverBudget) model.hasFailed = true;
+    const message = isOverBudget
+      ? fill(OUTCOMES.searchTooLarge[settings.language], { detail: basename(error.at?.path ?? linted.path) })
+      : fill(OUTCOMES.internal[settings.language], { detail: error.message });
     context.report({ loc: { line: 1, column: 0 }, message });
   };
   linted.listeners = {};
   return model ? { ...listeners, 'Program:exit': check } : { Chunk: check };
 }
-
-/** The files in which a query has spent its budget. That is a gap, so only the rule for undecided locks reports it. */
-const overBudget = new WeakSet<LintedFile>();
 
 const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
 

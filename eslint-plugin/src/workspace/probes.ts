@@ -6,6 +6,7 @@ import { decode } from './encoding.js';
 import { attempt } from './errors.js';
 import { diskObserver, namesIn, realPath } from './files.js';
 import { DEPENDENCY_FIELDS, isObject, jsonAt, parseJsonObject, type JsonFile } from './json.js';
+import { isTracked } from './tracked.js';
 import { once } from '../support/once.js';
 
 /** The fields of a `package.json` that nothing reads, or that have a probe of their own. A reader of its text depends on all of it. */
@@ -91,6 +92,7 @@ const PROBES = {
       JSON.stringify([read?.some(({ length }) => length > 0) ? read : null, bases, files, include, beside]),
     );
   },
+  tracked: (path: string): string => (isTracked(path) ? 'yes' : ''),
   realPath: (path: string): string => realPath(path) ?? '',
   /** The folders in a folder that have a manifest. */
   packages: (folder: string): string =>

@@ -1,4 +1,4 @@
-/** Lists the files that can share a lock with a given file: those of its repository that git does not ignore. */
+/** Lists the files that can share a lock with a given file: those of its repository that git tracks or does not ignore. */
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, sep } from 'node:path';
 import { foldersAbove } from './files.js';
@@ -148,6 +148,8 @@ function listFolder(
   const names = new Set(entries.map(({ name }) => name));
   const patterns = names.has('.gitignore') ? store.readConfiguration(join(folder, '.gitignore')) : null;
   const matchers = addMatcher(folder, patterns, inherited);
+  const isKept = (path: string, slash = ''): boolean =>
+    !isIgnored(matchers, path + slash) || store.probe('tracked', path) !== '';
   const hasManifest = MANIFESTS.some((name) => names.has(name));
   const listing: FolderListing = {
     sources: [],
@@ -162,19 +164,19 @@ function listFolder(
     const path = folder + sep + name;
     if (entry.isDirectory()) {
       const isForeign = isInstalledFolder(name) || (hasManifest && OUTPUT.test(name));
-      if (!isForeign && !isIgnored(matchers, `${path}/`)) listing.folders.push(name);
+      if (!isForeign && isKept(path, '/')) listing.folders.push(name);
     } else if (entry.isSymbolicLink()) listing.links.push(name);
-    else if (entry.isFile() && isSource(store, path, matchers)) listing.sources.push(name);
-    else if (entry.isFile() && (FOREIGN_SOURCE.test(name) || isDataFile(name)) && !isIgnored(matchers, path))
+    else if (entry.isFile() && isSource(store, path, isKept)) listing.sources.push(name);
+    else if (entry.isFile() && (FOREIGN_SOURCE.test(name) || isDataFile(name)) && isKept(path))
       listing.foreignSources.push(name);
   }
   return listing;
 }
 
 /** A file without an extension is a program if its `#!` line says so. */
-function isSource(store: FileStore, path: string, matchers: readonly PathMatcher[]): boolean {
-  if (basename(path).includes('.')) return languageOfFile(path) !== null && !isIgnored(matchers, path);
-  return !isIgnored(matchers, path) && languageOfFile(path, textOf(store.peek(path)) ?? '') !== null;
+function isSource(store: FileStore, path: string, isKept: (path: string) => boolean): boolean {
+  if (basename(path).includes('.')) return languageOfFile(path) !== null && isKept(path);
+  return isKept(path) && languageOfFile(path, textOf(store.peek(path)) ?? '') !== null;
 }
 
 export const mergeListings = (listings: readonly Listing[]): Listing => ({

@@ -6,9 +6,8 @@ import { once } from '../support/once.js';
 import { canonicalPath } from './canonical-path.js';
 import { diskObserver } from './files.js';
 import type { SearchesState, SearchScope } from './searches.js';
-import { isTestFile } from './settings.js';
 import { SourceIndex, type IndexState, type TextFilter } from './source-index.js';
-import { defineFact } from './text-facts.js';
+import { TestFiles, USES_TEST_FRAMEWORK, type TestImports } from './test-files.js';
 import { BuildOutput } from './build-output.js';
 import { Inputs } from './inputs.js';
 import { LayoutCache } from './layout-cache.js';
@@ -35,20 +34,19 @@ export interface WorkspaceState {
   readonly index: IndexState;
   readonly searches: SearchesState;
   readonly listings: ReadonlyMap<string, Repository>;
+  readonly testUses: ReadonlyMap<string, TestUses>;
+}
+
+/** What the application of one repository takes from the files that look like tests. */
+interface TestUses {
+  readonly imports: TestImports;
+  readonly used: ReadonlySet<string>;
 }
 
 /** Tells the users of resolved imports that one of those has a new meaning. No result reads it. */
 export const IMPORTS = '<imports>';
 /** The input that stands for the list of files in languages that are not analysed. */
 const FOREIGN_SOURCES = '<foreign sources>';
-
-/** The `spec` of `spec.ts` and `openapi-spec.ts`, which may name the description of an API as well as a test. */
-const SPECIFICATION = /(?<=[\\/_-])spec(?=\.[cm]?[jt]sx?$)/i;
-/** Any assertion counts, also outside a test case, because a test that is taken for source would get findings and fixes. */
-const HAS_NO_TEST = defineFact(
-  'has no test',
-  (text: string) => !!text && !/\b(?:describe|suite|it|test|expect|assert|should)\b(?:\.\w+)*\(/.test(text),
-);
 
 const sourcesOf = once(({ sources }: Listing) => new Set(sources));
 
@@ -83,6 +81,12 @@ export class Workspace {
   readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
   readonly index = new SourceIndex(this.store, this.inputs, this.resolver);
   readonly buildOutput = new BuildOutput(this.store, this.inputs);
+  private readonly testFiles = new TestFiles(this.index, this.resolver, (path) => {
+    const root = this.rootOf(path);
+    return path.startsWith(root + sep) ? root : (this.repositoryOf(path) ?? '');
+  });
+  /** By repository. Searches leave the tests out, so the files in `used` are part of the layout. */
+  private readonly testUses = new Map<string, TestUses>();
   private readonly configSchema: () => Schema;
   private readonly repositories = new LayoutCache<string | null>(this.inputs);
   /** By folder. Results depend on their sources only through searches, so a new file invalidates few of them. */
@@ -151,12 +155,14 @@ export class Workspace {
     });
   }
 
-  /** Folders above the project do not count, so a checkout in `~/test/` is still analysed. */
-  isTest(path: string): boolean {
-    const root = this.rootOf(path);
-    const top = path.startsWith(root + sep) ? root : (this.repositoryOf(path) ?? '');
-    if (!isTestFile(path, top)) return false;
-    return isTestFile(path.replace(SPECIFICATION, ''), top) || !this.index.passes(path, HAS_NO_TEST);
+  /** @param text spares a host that has read the file the look at the rest of the repository, for most tests */
+  isTest(path: string, text = ''): boolean {
+    if (!this.testFiles.looksLikeTest(path)) return false;
+    if (USES_TEST_FRAMEWORK.test(text) || !isAbsolute(path)) return true;
+    const repository = this.repositoryOf(path);
+    if (repository === null) return true;
+    const find = (): TestUses => untracked(() => this.findTestUses(repository));
+    return !getOrInsert(this.testUses, repository, find).used.has(path);
   }
 
   invalidate(path?: string): void {
@@ -181,11 +187,12 @@ export class Workspace {
       index: index.exportState(),
       searches: index.searches.exportState(),
       listings,
+      testUses: this.testUses,
     };
   }
 
   /** Takes over another workspace's view, and invalidates what has changed since. False if that view contradicts this one. */
-  importState({ store, resolver, index, searches, listings }: WorkspaceState): boolean {
+  importState({ store, resolver, index, searches, listings, testUses }: WorkspaceState): boolean {
     const agrees = [...listings].every(([folder, listing]) =>
       isDeepStrictEqual(this.listings.get(folder) ?? listing, listing),
     );
@@ -194,6 +201,7 @@ export class Workspace {
     this.index.importState(index);
     this.index.searches.importState(searches);
     for (const [folder, listing] of listings) this.listings.set(folder, listing);
+    for (const [repository, uses] of testUses) this.testUses.set(repository, uses);
     this.compareWithDisk();
     return true;
   }
@@ -208,6 +216,7 @@ export class Workspace {
   private handleChange(input: string): void {
     if (input === LAYOUT) {
       this.listings.clear();
+      this.testUses.clear();
       this.merged.clear();
       this.index.forgetImports();
       this.index.searches.clear();
@@ -216,10 +225,13 @@ export class Workspace {
       if (!this.resolver.update()) return;
       this.index.forgetImports();
       this.inputs.markChanged(IMPORTS);
+      this.compareTestUses();
     } else if (input === FOLDERS) for (const listing of this.listings.values()) this.relist(listing);
     else if (!input.startsWith('<')) {
       this.index.update(input);
-      if (this.isListed(input)) this.index.searches.update(input, true);
+      if (!this.isListed(input)) return;
+      this.index.searches.update(input, true);
+      this.compareTestUses([input]);
     }
   }
 
@@ -260,6 +272,27 @@ export class Workspace {
     if (hasOtherForeign) this.inputs.markChanged(FOREIGN_SOURCES);
     if (hasOtherForeign || changed.length > 0) this.merged.clear();
     for (const path of changed) this.index.searches.update(path, sourcesOf(after).has(path));
+    this.compareTestUses(changed);
+  }
+
+  private findTestUses(repository: string): TestUses {
+    const imports = this.testFiles.followImports(this.listFolder(repository).sources);
+    return { imports, used: this.testFiles.listUsed(imports) };
+  }
+
+  /** @param changed the edited, new and deleted files, unless any import may have changed */
+  private compareTestUses(changed?: readonly string[]): void {
+    for (const [repository, { imports, used }] of this.testUses) {
+      const matters = (path: string): boolean =>
+        [...imports.values()].some((imported) => imported.includes(path)) ||
+        imports.has(path) ||
+        ((used.has(path) || !this.testFiles.looksLikeTest(path)) &&
+          this.testFiles.listImported(path, this.listFolder(repository).sources).length > 0);
+      if (changed && !changed.some(matters)) continue;
+      const after = this.findTestUses(repository);
+      this.testUses.set(repository, after);
+      if (!isDeepStrictEqual(after.used, used)) this.store.notify(LAYOUT);
+    }
   }
 
   private listFolder(folder: string | null): Repository {

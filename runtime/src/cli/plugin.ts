@@ -21,7 +21,7 @@ export async function findModel(texts: Texts, { trustsProject }: Trust): Promise
   for (const folder of trustsProject ? [process.cwd(), ...installation] : installation) {
     const url = findPackage(`${PLUGIN}/project`, folder);
     // The plugin of an earlier release lacks parts of the model that this command needs.
-    if (url !== null && 'isRenamed' in ((await import(url)) as object)) return url;
+    if (url !== null && 'isTracked' in ((await import(url)) as object)) return url;
   }
   throw new Problem(texts.missingPackage(PLUGIN, INSTALL_GUIDE));
 }

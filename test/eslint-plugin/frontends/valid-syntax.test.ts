@@ -48,9 +48,9 @@ test.each(
   expect(findings.map(({ messageId }) => messageId)).toContain('blindDelete');
 });
 
-test('syntax that the parser does not know leaves the file partly analysed', async () => {
+test('syntax that the parser does not know fails the file', async () => {
   const { outcome } = await summarize(java('', '@interface Limits { record Range(int max) {} }'));
-  expect(outcome).toMatchObject({ status: 'partial', reason: 'unknownSyntax' });
+  expect(outcome).toMatchObject({ status: 'failed', reason: 'unknownSyntax' });
 });
 
 test.each([java('', 'class B { int n = 1 }'), java('run((;'), go('use(('), python('use((')])(

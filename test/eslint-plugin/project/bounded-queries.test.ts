@@ -100,10 +100,10 @@ export const forget = (id) => release(name7(id));`,
     'yard.js': CLIENT + blindLock("'yard:' + id"),
   };
 
-  test('leaves a gap that names the file, and other locks are still checked', async () => {
+  test('fails the file with a gap, and other locks are still checked', async () => {
     const { summarize, findings, place } = setUp(files);
     const { outcome, gaps } = await summarize('store.js');
-    expect(outcome).toMatchObject({ status: 'partial', reason: 'searchTooLarge' });
+    expect(outcome).toMatchObject({ status: 'failed', reason: 'searchTooLarge' });
     expect(gaps.map((gap) => [place(gap), gap.message])).toEqual([
       ['store.js:3', expect.stringContaining('`store.js`')],
     ]);
@@ -113,22 +113,23 @@ export const forget = (id) => release(name7(id));`,
   test('is forgotten once the code is simpler', async () => {
     const simple = "export const name7 = (id) => 'dock:lock:' + id;";
     const { summarize, findings, write } = setUp(files, { revalidateMs: 0 });
-    expect((await summarize('store.js')).outcome.status).toBe('partial');
+    expect((await summarize('store.js')).outcome.status).toBe('failed');
     write('names.js', simple);
     const fresh = setUp({ ...files, 'names.js': simple });
     expect((await summarize('store.js')).outcome).toEqual({ status: 'analysed' });
     expect(await findings('store.js')).toEqual(await fresh.findings('store.js'));
   });
 
-  test('is reported by ESLint only as an undecided lock', async () => {
-    const { root, at } = setUp(files);
-    const messagesIn = async (config: 'all' | 'recommended') =>
-      (await lint(STORE, at('store.js'), { cwd: root, config })).messages.map(({ message }) => message);
-    expect(await messagesIn('recommended')).toEqual([]);
-    expect(await messagesIn('all')).toEqual([
-      expect.stringContaining('reading `store.js` reached the step limit'),
-    ]);
-  });
+  test.each(['recommended', 'all'] as const)(
+    'is reported once by the preset %s of ESLint',
+    async (config) => {
+      const { root, at } = setUp(files);
+      const { messages } = await lint(STORE, at('store.js'), { cwd: root, config });
+      expect(messages.map(({ message }) => message)).toEqual([
+        expect.stringContaining('reading `store.js` reached the step limit'),
+      ]);
+    },
+  );
 
   describe('in a key that another file deletes', () => {
     const others = {

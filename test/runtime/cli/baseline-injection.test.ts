@@ -48,7 +48,7 @@ async function record(files: Record<string, string>) {
     'lockproof.config.json': `{ "baseline": "${FILE}" }`,
     ...files,
   });
-  await check(cwd, '--baseline', FILE);
+  await check(cwd, '--baseline', FILE, '--update-baseline');
   const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
   const edit = (name: string, change: (text: string) => string): void => {
     writeFileSync(join(cwd, name), change(read(name)));

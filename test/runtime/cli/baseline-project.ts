@@ -15,7 +15,7 @@ export async function record(files: Record<string, string>, ...flags: string[]) 
     ...files,
     'lockproof.config.json': `{ "baseline": "${FILE}" }`,
   });
-  if (!(FILE in files)) await check(cwd, '--baseline', FILE, ...flags);
+  if (!(FILE in files)) await check(cwd, '--baseline', FILE, '--update-baseline', ...flags);
   const overrideConfig = [lockproof.configs.typescript, lockproof.configs.ci] as Linter.Config[];
   return {
     cwd,

@@ -52,7 +52,7 @@ describe.each(Object.entries(HELPERS))('check, with a %s helper', (_name, helper
     ],
   ])('fails on a new lock %s, and names its call', async (_place, name, text) => {
     const folder = createShop(helper, GUARD);
-    await check(folder, ...BASELINE);
+    await check(folder, ...BASELINE, '--update-baseline');
     write(folder, { [name]: text });
     const { code, findings } = await checkJson(folder, ...BASELINE);
     expect(code).toBe(1);
@@ -62,7 +62,7 @@ describe.each(Object.entries(HELPERS))('check, with a %s helper', (_name, helper
 
   test('accepts a renamed caller, and a new request that calls it', async () => {
     const folder = createShop(helper);
-    await check(folder, ...BASELINE);
+    await check(folder, ...BASELINE, '--update-baseline');
     write(folder, {
       'ship.js': `\n${IMPORT}${section('send', 'ship')}export const post = ({ id, db }) => send(id, db);`,
       'routes.js': "import { send } from './ship.js';\nexport const put = ({ id, db }) => send(id, db);",
@@ -73,14 +73,14 @@ describe.each(Object.entries(HELPERS))('check, with a %s helper', (_name, helper
 
 test('check accepts a new lock that passes its token', async () => {
   const folder = createShop(OPTIONAL);
-  await check(folder, ...BASELINE);
+  await check(folder, ...BASELINE, '--update-baseline');
   write(folder, { 'door.js': WITH_TOKEN });
   expect((await checkJson(folder, ...BASELINE)).findings).toEqual([]);
 });
 
 test("check fails on a helper's first caller", async () => {
   const folder = project(LINTER, { 'locks.js': OPTIONAL });
-  await check(folder, ...BASELINE);
+  await check(folder, ...BASELINE, '--update-baseline');
   write(folder, { 'ship.js': CALLERS['ship.js'] });
   expect(await checkJson(folder, ...BASELINE)).toMatchObject({ code: 1, wrongFiles: ['ship.js'] });
 });
@@ -102,6 +102,7 @@ test.each([
     PLAIN,
     release.includes(' ') ? {} : { 'known.json': written(`${release}-plain`) },
   );
+  if (release.includes(' ')) await check(folder, ...BASELINE, '--update-baseline');
   expect(await check(folder, ...BASELINE)).toMatchObject({ code: 0 });
   await check(folder, '--fix');
   expect(readFileSync(join(folder, 'ship.js'), 'utf8')).toContain('unlock(key, token)');
@@ -118,7 +119,7 @@ test('a baseline holds after a safe fix that leaves the finding only to the call
       'ship.js': CALLERS['ship.js'].replace('lock(key)', 'lock(key, { seconds: 60 })'),
     },
   );
-  await check(folder, ...BASELINE);
+  await check(folder, ...BASELINE, '--update-baseline');
   await check(folder, '--fix');
   const { findings } = await checkJson(folder);
   expect(findings.filter(({ messageId }) => messageId === 'fixedValue').map(({ file }) => file)).toEqual([

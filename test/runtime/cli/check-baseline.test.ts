@@ -53,10 +53,11 @@ describe.each([
 ])('%s', (_name, files) => {
   test('matches from a subfolder and after a formatter, but not a copy or another lock', async () => {
     const folder = project(LINTER, { 'api/a.js': WRONG, ...files });
+    if (!('ci/known.json' in files)) await check(folder, '--baseline', 'ci/known.json', '--update-baseline');
     expect(await check(folder, '--baseline', 'ci/known.json')).toMatchObject({ code: 0 });
     const recheck = (text: string) => {
       writeFileSync(join(folder, 'api/a.js'), text);
-      return checkJson(join(folder, 'api'), '--baseline', '../ci/known.json', '--require-baseline');
+      return checkJson(join(folder, 'api'), '--baseline', '../ci/known.json');
     };
     const formatted = await format(WRONG, { parser: 'babel', printWidth: 20, semi: false, useTabs: true });
     expect(await recheck(formatted)).toMatchObject({ code: 0, baseline: { old: 2, repaired: 0 } });
@@ -81,7 +82,9 @@ test.each([
 
 test('a mistyped path creates no baseline', async () => {
   const folder = project(LINTER, { 'src/a.js': WRONG });
-  expect(await check(folder, 'scr', '--baseline', 'known.json')).toMatchObject({ code: 2 });
+  expect(await check(folder, 'scr', '--baseline', 'known.json', '--update-baseline')).toMatchObject({
+    code: 2,
+  });
   expect(existsSync(join(folder, 'known.json'))).toBe(false);
 });
 
@@ -97,7 +100,7 @@ test.each([
   'an entry does not hide the same code for another lock, which differs in %s',
   async (_, text, name, other) => {
     const folder = project(LINTER, { 'a.js': text });
-    await check(folder, '--baseline', 'known.json');
+    await check(folder, '--baseline', 'known.json', '--update-baseline');
     writeFileSync(join(folder, 'a.js'), text.replace(name, other));
     expect(await checkJson(folder, '--baseline', 'known.json')).toMatchObject({
       code: 1,

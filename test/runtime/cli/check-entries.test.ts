@@ -95,7 +95,7 @@ export async function leave(name) {
   });
   const report = async (format: string): Promise<string> =>
     (await check(folder, '--baseline', 'known.json', '--format', format)).stdout;
-  await report('text');
+  await check(folder, '--baseline', 'known.json', '--update-baseline');
   writeFileSync(join(folder, 'prune.js'), caller('prune', 7));
 
   const annotations = (await report('github')).match(/^::error .*/gm) ?? [];

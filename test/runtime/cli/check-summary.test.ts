@@ -8,12 +8,13 @@ import { LINTER, project, WRONG } from './project.js';
 
 test('the summary, the JSON and the baseline count the same findings', async () => {
   const folder = project(LINTER, { 'a.js': WRONG });
-  const withBaseline = async (): Promise<string> => (await check(folder, '--baseline', 'old.json')).stdout;
+  const withBaseline = async (...flags: string[]): Promise<string> =>
+    (await check(folder, '--baseline', 'old.json', ...flags)).stdout;
   expect((await checkJson(folder)).findings).toHaveLength(2);
   expect((await check(folder)).stdout).toContain(': 2 findings; 1 lock');
 
   const known = ': no new findings, 2 in the baseline; 1 lock: 0 pass, 1 wrong';
-  expect(await withBaseline()).toContain(known);
+  expect(await withBaseline('--update-baseline')).toContain(known);
   expect(await withBaseline()).toContain(known);
   writeFileSync(join(folder, 'b.js'), WRONG);
   expect(await withBaseline()).toContain(': 2 new findings, 2 in the baseline; 2 locks');

@@ -55,7 +55,7 @@ test('no fix is planned for a finding that the baseline holds', async () => {
   const verifies = async (...args: string[]) =>
     (await workOf(cwd, ...args)).some(({ purpose }) => purpose === 'verify');
   expect(await verifies()).toBe(true);
-  await check(cwd, '--baseline', 'known.json');
+  await check(cwd, '--baseline', 'known.json', '--update-baseline');
   expect(await verifies('--baseline', 'known.json')).toBe(false);
 });
 

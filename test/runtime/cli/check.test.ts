@@ -1,5 +1,5 @@
 /** `lockproof check` lints a project that has no ESLint config. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import draft04 from 'ajv-draft-04';
 import formats from 'ajv-formats';
@@ -99,7 +99,7 @@ test('a file that does not parse matters when it holds a lock', async () => {
 test('a baseline leaves old findings out, also when their lines move, and no new ones', async () => {
   const folder = project(LINTER, { 'a.js': WRONG });
   const baseline = ['--baseline', 'old.json'];
-  const first = await check(folder, ...baseline);
+  const first = await check(folder, ...baseline, '--update-baseline');
   expect(first.stdout).toContain('2 findings written to old.json');
   expect(first.code).toBe(0);
 
@@ -117,10 +117,11 @@ test('a baseline leaves old findings out, also when their lines move, and no new
   expect((await check(folder, 'a.js', ...baseline)).stdout).toContain('2 known findings no longer occur');
 });
 
-test('a new baseline is no failure, in CI as anywhere', async () => {
+test('a missing baseline fails, and is not recorded', async () => {
   const folder = project(LINTER, { 'a.js': WRONG });
-  const run = await lockproofHere(['check', '--baseline', 'new.json'], { cwd: folder, env: { CI: 'true' } });
-  expect(run).toMatchObject({ code: 0 });
+  const { code, stderr } = await check(folder, '--baseline', 'new.json');
+  expect(stderr).toMatch(/new\.json does not exist.* check --baseline new\.json --update-baseline\n$/);
+  expect({ code, isRecorded: existsSync(join(folder, 'new.json')) }).toEqual({ code: 2, isRecorded: false });
 });
 
 test.each([
@@ -170,12 +171,13 @@ test('a folder without code hides nothing of the others', async () => {
 });
 
 test.each([
-  ['without code', {}, 'No file to check.'],
-  ['without a lock', { 'a.js': 'export const a = 1;\n' }, 'Checked 1 file: no Redis lock found.'],
-])('a project %s gets a closing line', async (_name, files, line) => {
+  ['without code', {}, 'No file to check.', 2],
+  ['with only a test', { 'a.test.js': WRONG }, 'No file to check.', 2],
+  ['without a lock', { 'a.js': 'export const a = 1;\n' }, 'Checked 1 file: no Redis lock found.', 0],
+])('a project %s gets a closing line', async (_name, files, line, exitCode) => {
   const { code, stdout } = await check(project(LINTER, files));
   expect(stdout.trimEnd().split('\n').at(-1)).toBe(line);
-  expect(code).toBe(0);
+  expect(code).toBe(exitCode);
 });
 
 test('SARIF fits its schema, with paths from the root of the repository', async () => {
@@ -203,12 +205,11 @@ test.each([
   [['--preset', 'loud'], /--preset does not accept loud; choose from recommended, strict, all/],
   [['--fail-on', 'info'], /choose from error, warning, undecided/],
   [['--rule', 'no-lock'], /--rule does not accept no-lock; choose from no-blind-release, /],
-  [['--baseline', 'gone.json', '--rule', 'require-expiry'], /Run once without --rule/],
+  [['--baseline', 'gone.json', '--rule', 'require-expiry'], /gone\.json does not exist/],
   [['--threads', '0'], /--threads does not accept 0/],
   [['--unsafe-fixes'], /--unsafe-fixes needs --fix/],
   [['--since', 'main'], /--since cannot compare with main/],
-  [['--baseline', 'gone.json', '--require-baseline'], /the baseline gone\.json does not exist/],
-  [['--baseline', 'gone.json', '--since', 'HEAD'], /Run once without --since/],
+  [['--baseline', 'gone.json', '--since', 'HEAD'], /gone\.json does not exist/],
   [['--sarif', 'a.js'], /--sarif needs the name of a report to write, and a\.js is/],
   [['--output-file', 'a.js'], /--output-file needs the name of a report to write, and a\.js is/],
   [['--update-baseline'], /names no baseline to update/],

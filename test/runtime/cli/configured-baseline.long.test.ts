@@ -71,7 +71,7 @@ test("after the README's steps every job passes, and a new racing lock fails eac
 
 test('--fix names the unsafe fixes while the baseline still has findings', async () => {
   const cwd = project([], { 'a.js': UNFIXABLE });
-  await check(cwd, '--baseline', 'old.json');
+  await check(cwd, '--baseline', 'old.json', '--update-baseline');
   expect((await check(cwd, '--baseline', 'old.json', '--fix')).stdout).toContain(
     '--fix-dry-run --unsafe-fixes',
   );
@@ -121,10 +121,12 @@ test('a baseline of version 1 applies only once the configuration names it', asy
 test('a missing baseline is an error, and only the flag records it again', async () => {
   const config = '{ "baseline": "known.json" }';
   const cwd = project(LINTER, { 'eslint.config.js': CI, 'a.js': WRONG, 'lockproof.config.json': config });
-  const error = { stderr: expect.stringContaining('lockproof check --baseline known.json') as string };
+  const error = {
+    stderr: expect.stringContaining('lockproof check --baseline known.json --update-baseline') as string,
+  };
   expect(await check(cwd)).toMatchObject({ code: 2, ...error });
   expect(runEslint(cwd, '.')).toMatchObject({ status: 2, ...error });
-  await check(cwd, '--baseline', 'known.json');
+  await check(cwd, '--baseline', 'known.json', '--update-baseline');
   expect(await checkJson(cwd)).toMatchObject({ code: 0, baseline: { file: 'known.json', old: 2 } });
 });
 

@@ -49,13 +49,17 @@ test.each([
   ['has a hard link', true],
 ])('if a baseline that %s cannot be pruned, no source is fixed', async (_, hasLink) => {
   const cwd = project(LINTER, JOBS);
-  await check(cwd, '--baseline', 'known.json');
+  await check(cwd, '--baseline', 'known.json', '--update-baseline');
   if (hasLink) linkSync(join(cwd, 'known.json'), join(cwd, 'known.copy'));
   await expectNoChange(cwd, ['check', '--fix', '--baseline', 'known.json', 'a.js'], 'known.json');
 });
 
 test('a baseline that cannot be recorded leaves neither a part of it nor its folder', async () => {
-  await expectNoChange(project(LINTER, JOBS), ['check', '--baseline', 'ci/known.json'], 'ci/known.json');
+  await expectNoChange(
+    project(LINTER, JOBS),
+    ['check', '--baseline', 'ci/known.json', '--update-baseline'],
+    'ci/known.json',
+  );
 });
 
 test('init names no baseline that it could not record', async () => {

@@ -70,7 +70,7 @@ test.each<Setup>([
 test('a baseline that names the former rule accepts it, also in a run of the present rule', async () => {
   const folder = project(LINTER, { 'a.js': source() });
   const file = join(folder, 'known.json');
-  await check(folder, '--baseline', file);
+  await check(folder, '--baseline', file, '--update-baseline');
   writeFileSync(file, readFileSync(file, 'utf8').replace(PRESENT, FORMER));
   for (const flags of [[], ['--rule', 'no-release-without-acquire']]) {
     expect(await checkJson(folder, '--baseline', file, ...flags)).toMatchObject({

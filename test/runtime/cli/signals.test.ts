@@ -31,7 +31,7 @@ subscribe('lockproof:work', ({ plan }) => {
 
 test.each<[string[], string, Signal]>([
   [['check'], 'true', 'SIGINT'],
-  [['check', '--baseline', 'known.json'], 'true', 'SIGTERM'],
+  [['check', '--baseline', 'known.json', '--update-baseline'], 'true', 'SIGTERM'],
   [['check', '--fix'], "plan?.includes('b.js')", 'SIGINT'],
   [['check', '--json'], "plan?.includes('b.js')", 'SIGTERM'],
   [['report', 'a.js:6'], 'true', 'SIGTERM'],
@@ -85,7 +85,7 @@ export default [{}];
 
 test.each(Object.keys(CODES) as Signal[])('%s between two writes lets the others finish', async (signal) => {
   const cwd = project(LINTER, { 'a.js': WRONG, 'b.js': WRONG.replace('run(', 'other(') });
-  await check(cwd, '--no-cache', '--baseline', 'known.json');
+  await check(cwd, '--no-cache', '--baseline', 'known.json', '--update-baseline');
   const names = readdirSync(cwd);
   const env = preload(`
 import fs from 'node:fs';

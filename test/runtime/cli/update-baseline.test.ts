@@ -23,7 +23,7 @@ test.each([[[]], [['--baseline', FILE]]])(
     const { code, stdout } = await check(cwd, '--update-baseline', ...flags);
     expect(stdout).toMatch(/^\d+ findings written to known\.json.*Review the change/m);
     expect(code).toBe(0);
-    await check(cwd, '--baseline', 'first.json');
+    await check(cwd, '--baseline', 'first.json', '--update-baseline');
     expect(read(FILE)).toBe(read('first.json'));
     expect((await check(cwd)).code).toBe(0);
   },

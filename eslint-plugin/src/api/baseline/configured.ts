@@ -25,7 +25,7 @@ export function readConfiguredBaseline({ baseline }: Pick<ProjectConfig, 'baseli
   if (!baseline) return [];
   const entries = readBaseline(baseline.file);
   if (entries) return entries;
-  const command = `lockproof check --baseline ${relative(process.cwd(), baseline.file)}`;
+  const command = `lockproof check --baseline ${relative(process.cwd(), baseline.file)} --update-baseline`;
   throw new ConfigError(baseline.namedIn, {
     en: `"baseline" names a file that does not exist. Remove the key, or record the file with \`${command}\``,
     zh: `"baseline" 指定的文件不存在。请删除该配置项，或用 \`${command}\` 记录基线`,

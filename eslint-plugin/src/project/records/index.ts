@@ -10,7 +10,8 @@ import type { Span } from '../../support/types.js';
 export type { Lifetime, Location, Obligation };
 
 export type SkipReason = 'excluded' | 'generated' | 'test' | 'unsupported';
-export type FailureReason = 'encoding' | 'internal' | 'syntax' | 'tooLarge' | 'unreadable';
+export type FailureReason =
+  'encoding' | 'internal' | 'searchTooLarge' | 'syntax' | 'tooLarge' | 'unknownSyntax' | 'unreadable';
 
 /** A file that the prefilter rules out counts as analysed. A file fails only if it may contain a lock. */
 export type Outcome =

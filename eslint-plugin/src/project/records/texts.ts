@@ -12,19 +12,22 @@ export const OUTCOMES: Texts<FailureReason | SkipReason> = {
     en: 'Lockproof could not analyse this file: {{detail}}',
     zh: 'Lockproof 无法分析该文件：{{detail}}',
   },
+  searchTooLarge: {
+    en: "The file's locks were not checked, because reading `{{detail}}` reached the step limit",
+    zh: '读取 `{{detail}}` 时达到了步数上限，因此没有检查该文件中的锁',
+  },
   syntax: { en: 'Parsing error: {{detail}}', zh: '语法错误：{{detail}}' },
   test: {
     en: 'Tests are not checked unless the `tests` setting is on',
     zh: '测试文件默认不检查，除非开启 `tests` 设置',
   },
   tooLarge: { en: 'The file exceeds the limit of {{detail}} MB', zh: '文件超过 {{detail}} MB 的上限' },
+  unknownSyntax: {
+    en: "The file's locks were not checked: this line is invalid, or its syntax is unknown to Lockproof",
+    zh: '没有检查该文件中的锁：这一行有语法错误，或者用了 Lockproof 不认识的语法',
+  },
   unreadable: { en: 'The file cannot be read: {{detail}}', zh: '无法读取文件：{{detail}}' },
   unsupported: { en: 'Not a supported language', zh: '不支持该语言' },
-};
-
-export const UNKNOWN_SYNTAX: Text = {
-  en: "The file's locks were not checked: this line is invalid, or its syntax is unknown to Lockproof",
-  zh: '没有检查该文件中的锁：这一行有语法错误，或者用了 Lockproof 不认识的语法',
 };
 
 const GAPS = {

@@ -79,9 +79,7 @@ export async function applyBaseline(
 ): Promise<Comparison | null> {
   const { model, options } = context;
   const { baselines } = context.analyzer.project;
-  const partial = result.outcomes.filter(
-    ({ status, reason }) => status === 'partial' && reason !== 'unknownSyntax',
-  );
+  const partial = result.outcomes.filter(({ status }) => status === 'partial');
   const checked = new Set([...result.analysed, ...partial.map(({ path }) => path)]);
   const baseline = findBaseline([...checked, ...result.findings.map(({ path }) => path)], context);
   if (!baseline) return null;

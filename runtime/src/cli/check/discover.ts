@@ -80,8 +80,9 @@ export class Discovery {
     return hasMatch;
   }
 
-  *#walk(folder: string, outer: Matchers): Generator<[path: string, entry: Dirent]> {
-    const { isIgnored, isInstalledFolder, languageOfFile } = this.#model;
+  /** @param isInIgnored true within an ignored folder, of which only the tracked files count */
+  *#walk(folder: string, outer: Matchers, isInIgnored = false): Generator<[path: string, entry: Dirent]> {
+    const { isIgnored, isInstalledFolder, isTracked, languageOfFile } = this.#model;
     const entries = this.#readFolder(folder);
     const prefix = join(folder, sep);
     // A folder that the user named, or that an inner `!pattern` includes again, escapes the file that ignores it.
@@ -91,14 +92,12 @@ export class Discovery {
     for (const entry of entries) {
       const path = prefix + entry.name;
       if (isInstalledFolder(entry.name)) continue;
-      if (entry.isDirectory()) {
-        if (!isIgnored(matchers, path + sep)) yield* this.#walk(path, matchers);
-      } else if (
-        (languageOfFile(entry.name) !== null || extname(entry.name) === '') &&
-        !isIgnored(matchers, path)
-      ) {
-        yield [path, entry];
-      }
+      const isFolder = entry.isDirectory();
+      if (!isFolder && languageOfFile(entry.name) === null && extname(entry.name) !== '') continue;
+      const needsTracking = isInIgnored || isIgnored(matchers, isFolder ? path + sep : path);
+      if (needsTracking && !isTracked(path)) continue;
+      if (isFolder) yield* this.#walk(path, matchers, needsTracking);
+      else yield [path, entry];
     }
   }
 

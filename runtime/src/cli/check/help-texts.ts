@@ -54,10 +54,9 @@ export const help = {
       zh: '把所选格式写入 FILE，终端照常输出文本',
     },
     baseline: {
-      en: 'report only findings that are not in FILE; if FILE is missing, record all there',
-      zh: '只报告 FILE 中没有的问题；文件不存在时自动创建',
+      en: 'report only findings that are not in FILE',
+      zh: '只报告 FILE 中没有的问题',
     },
-    'require-baseline': { en: 'fail if the baseline is missing', zh: '基线文件不存在时报错' },
     'no-baseline': {
       en: 'also report the findings in the baseline that lockproof.config.json names',
       zh: '同时报告 lockproof.config.json 所指基线中的问题',
@@ -67,8 +66,8 @@ export const help = {
       zh: '从基线中删除已不再出现的记录，不会添加任何记录',
     },
     'update-baseline': {
-      en: 'record the baseline anew, so that it accepts all current findings',
-      zh: '重新记录基线，使它接受当前的全部问题',
+      en: 'record the baseline, so that it accepts all current findings',
+      zh: '记录基线，使它接受当前的全部问题',
     },
     'no-cache': {
       en: 'neither read nor store the results of earlier runs',

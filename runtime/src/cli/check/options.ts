@@ -31,7 +31,6 @@ export const FLAGS = {
   format: { type: 'string', value: 'NAME' },
   'output-file': { type: 'string', value: 'FILE' },
   baseline: { type: 'string', value: 'FILE' },
-  'require-baseline': { type: 'boolean' },
   'no-baseline': { type: 'boolean' },
   'prune-baseline': { type: 'boolean' },
   'update-baseline': { type: 'boolean' },
@@ -70,7 +69,6 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'since'> {
   readonly unsafeFixes: boolean;
   readonly usesCache: boolean;
   readonly listsLocks: boolean;
-  readonly requiresBaseline: boolean;
   readonly prunesBaseline: boolean;
   readonly updatesBaseline: boolean;
   /** True if the baselines that the configuration names apply. A flag's baseline replaces them. */
@@ -91,12 +89,8 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     if (choice === flags[flag]) return choice;
     throw new Problem(texts.invalidChoice(`--${flag}`, String(flags[flag]), choices.join(', ')));
   };
-  const { baseline } = flags;
   const fix = flags['fix-dry-run'] ? 'preview' : flags.fix ? 'write' : null;
   if (flags['unsafe-fixes'] && !fix) throw new Problem(texts.check.needsFlag('--unsafe-fixes', '--fix'));
-  if (flags['require-baseline'] && !baseline) {
-    throw new Problem(texts.check.needsFlag('--require-baseline', '--baseline FILE'));
-  }
   for (const [flag, rivals] of RIVALS) {
     const rival = flags[flag] && rivals.find((each) => flags[each]);
     if (rival) throw new Problem(texts.check.cannotCombine(`--${flag}`, `--${rival}`));
@@ -131,10 +125,9 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     usesCache: !flags['no-cache'] && !fix,
     listsLocks: flags.locks ?? false,
     trustsProject: !flags['no-eslint-config'],
-    requiresBaseline: flags['require-baseline'] ?? false,
     prunesBaseline: flags['prune-baseline'] ?? false,
     updatesBaseline: flags['update-baseline'] ?? false,
-    usesConfiguredBaseline: baseline === undefined && !flags['no-baseline'],
+    usesConfiguredBaseline: flags.baseline === undefined && !flags['no-baseline'],
     threads: readThreads(flags.threads, texts),
   };
 }

@@ -70,7 +70,7 @@ export interface FixPlan {
 
 export interface BaselineSummary {
   readonly file: string;
-  /** The number of findings in a new baseline; null if the file existed. */
+  /** The number of findings that this run has recorded; null if it has recorded no baseline. */
   readonly written: number | null;
   readonly old: number;
   readonly repaired: number;
@@ -156,11 +156,11 @@ export const findSearchLimit = ({ locks }: CheckResult): Gap | undefined =>
   locks.flatMap(({ gaps }) => gaps).find(({ kind }) => kind === 'indexIncomplete');
 
 export function exitCodeOf(result: CheckResult, { failOn }: CheckOptions): Exit {
-  if (hasFailed(result)) return EXIT.failed;
+  // A commit hook names the staged files, which may all be tests.
+  const hasCheckedNothing = !result.isNarrowed && countChecked(result) === 0;
+  if (hasFailed(result) || hasCheckedNothing) return EXIT.failed;
   if (result.findings.some(({ severity }) => severity === 'error' || failOn !== 'error')) return EXIT.found;
   const isUndecided =
-    listUndecided(result).length + listIncomplete(result).length > 0 ||
-    findSearchLimit(result) !== undefined ||
-    (!result.isNarrowed && countChecked(result) === 0);
+    listUndecided(result).length + listIncomplete(result).length > 0 || findSearchLimit(result) !== undefined;
   return failOn === 'undecided' && isUndecided ? EXIT.found : EXIT.fine;
 }

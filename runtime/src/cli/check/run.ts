@@ -4,11 +4,12 @@ import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import type { FileSummary } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
 import { Problem } from '../command.js';
+import { formatCommand } from '../invocation.js';
 import { ancestorsOf, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
 import { writeFiles } from '../write-files.js';
 import { Analyzer, type AnalyzerSetup, type FileReport } from './analyzer.js';
-import { applyBaseline, findBaseline, planRecording } from './baseline.js';
+import { applyBaseline, findBaseline } from './baseline.js';
 import type { SourceFile } from './discover.js';
 import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
 import { fixInMemory } from './fixer.js';
@@ -55,12 +56,9 @@ async function runStages(check: CheckContext): Promise<Run> {
   const { model, options, terminal, texts } = check;
   const { baseline, fix } = options;
   assertKnownRules(check);
-  const entries = baseline === undefined ? null : model.readBaseline(baseline);
-  if (baseline !== undefined && !entries) {
-    const partial = options.since === undefined ? options.rules && '--rule' : '--since';
-    const pruning = options.prunesBaseline ? '--prune-baseline' : partial;
-    const obstacle = options.requiresBaseline ? '--require-baseline' : pruning;
-    if (obstacle) throw new Problem(texts.check.missingBaseline(baseline, obstacle));
+  if (baseline !== undefined && !model.readBaseline(baseline) && !options.updatesBaseline) {
+    const command = formatCommand('check', '--baseline', baseline, '--update-baseline');
+    throw new Problem(texts.check.missingBaseline(baseline, command));
   }
 
   const progress = new Progress(check);
@@ -93,12 +91,9 @@ async function runStages(check: CheckContext): Promise<Run> {
   const compared = recording ? null : await applyBaseline(result, selection, context);
   if (options.prunesBaseline) assertPrunable(result, compared !== null, check);
   const fresh = recording ? { ...result, findings: recording.unrecorded } : (compared?.result ?? result);
-  // A mistyped path would leave an incomplete baseline that later runs never replace.
-  const writesBaseline = !recording && baseline && !entries && result.unmatched.length === 0;
-  const shown = writesBaseline ? fresh : await planShownFixes(fresh, context);
-  const update = writesBaseline
-    ? await planRecording(baseline, shown, context)
-    : compared && (options.prunesBaseline || beforeFix)
+  const shown = await planShownFixes(fresh, context);
+  const update =
+    compared && (options.prunesBaseline || beforeFix)
       ? await planPruning(compared, beforeFix, context)
       : (recording ?? { summary: shown.baseline, writes: [] });
   const fixed = plan && fix === 'write' ? [...plan.sources, ...plan.manifests] : [];
@@ -108,7 +103,7 @@ async function runStages(check: CheckContext): Promise<Run> {
   return {
     ...context,
     options: failsOnUndecided ? { ...options, failOn: 'undecided' } : options,
-    result: { ...shown, findings: writesBaseline ? [] : shown.findings, baseline: update.summary },
+    result: { ...shown, baseline: update.summary },
   };
 }
 

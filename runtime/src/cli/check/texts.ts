@@ -206,20 +206,14 @@ export const catalog = {
   }),
 
   missingBaseline: message({
-    en: (file: string, flag: string) =>
-      `the baseline ${file} does not exist. Run once without ${flag} to create it`,
-    zh: (file, flag) => `基线文件 ${file} 不存在。去掉 ${flag} 运行一次即可创建`,
+    en: (file: string, command: string) =>
+      `the baseline ${file} does not exist. To accept all current findings, record it with: ${command}`,
+    zh: (file, command) => `基线文件 ${file} 不存在。要接受当前的全部问题，请用这条命令记录：${command}`,
   }),
   reportOverInput: message({
     en: (flag: string, path: string) =>
       `${flag} needs the name of a report to write, and ${path} is a folder or a source file`,
     zh: (flag, path) => `${flag} 后面应是要生成的报告文件名，而 ${path} 是目录或源文件`,
-  }),
-  baselineWritten: message({
-    en: (file: string, count: number) =>
-      `${plural(count, 'finding')} written to ${file}: later runs report only new ones. Commit the file, and name it as "baseline" in lockproof.config.json.`,
-    zh: (file, count) =>
-      `${count} 个问题已写入 ${file}，之后只报告新问题。请提交该文件，并把它写入 lockproof.config.json 的 "baseline"。`,
   }),
   baselineKnows: message({
     en: (file: string, count: number) =>

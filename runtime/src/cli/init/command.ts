@@ -6,7 +6,7 @@ import { toJson } from '../check/formats/json.js';
 import { printSummary } from '../check/formats/summary.js';
 import { readOptions } from '../check/options.js';
 import type { Session } from '../check/progress.js';
-import { exitCodeOf } from '../check/result.js';
+import { hasFailed } from '../check/result.js';
 import { runCheck } from '../check/run.js';
 import { defineCommand, EXIT, limitArguments, Problem, type Call } from '../command.js';
 import { usesLockproof } from '../eslint-levels.js';
@@ -55,8 +55,8 @@ export const command = defineCommand(FLAGS, async (call) => {
   const hasSkippedSettings = problem !== null && usesLockproof(plan.path);
   const options = readOptions([], { 'no-eslint-config': hasSkippedSettings }, texts);
   const run = await runCheck({ ...call, model, options });
-  // The findings of the first check are no failure of the set-up.
-  const isChecked = exitCodeOf(run.result, run.options) !== EXIT.failed;
+  // Neither findings nor a project without code are a failure of the set-up.
+  const isChecked = !hasFailed(run.result);
   printSummary(run);
   // Rules that are added by hand need the baseline too. It must not come from a check that has skipped the project's settings.
   const ci =

@@ -80,11 +80,10 @@ function printIncomplete({ model, result, terminal, texts: { check } }: Run): vo
   if (limit) terminal.warn(limit.message);
 }
 
-function printBaseline({ result: { baseline }, options, terminal, texts: { check } }: Run): void {
+function printBaseline({ result: { baseline }, terminal, texts: { check } }: Run): void {
   if (!baseline) return;
   const { file, written, old, repaired, pruned, renamed, kept = [] } = baseline;
-  if (written !== null)
-    terminal.say((options.updatesBaseline ? check.baselineUpdated : check.baselineWritten)(file, written));
+  if (written !== null) terminal.say(check.baselineUpdated(file, written));
   else if (old > 0) terminal.say(check.baselineKnows(file, old));
   if (renamed) terminal.say(check.baselineRenamed(file, renamed));
   if (pruned) terminal.say(check.baselinePruned(file));
