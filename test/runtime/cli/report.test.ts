@@ -1,7 +1,7 @@
 /** `lockproof report` prints what a maintainer needs, and nothing that tells whose code it is. */
 import { expect, test } from 'vitest';
 import { lockproofHere } from './lockproof.js';
-import { LINTER, project } from './project.js';
+import { LINTER, project, WRONG } from './project.js';
 
 const SHOP = `// For ACME only
 import { Redis } from 'ioredis';
@@ -28,6 +28,46 @@ test('the code around a finding is printed with other names, and has the same fi
   expect(stdout).toMatch(/ {2}async lockName(\d)\(name\1\) \{\n {4}this\.name\d\.count\(\);/);
   expect(stdout).toMatch(/^\d+: lockproof\/no-blind-release: This deletes `name\d:lock:/m);
   expect(stderr).toContain('false-alarm issue');
+});
+
+test.each([
+  ["'rediss://default:first-lock-wins@cache.example:7000'", /first|wins|7000/],
+  ['`redis://:${user}:first-lock@${host}`', /first/],
+  ["{ password: 'master', port: 6379 }", /master/],
+  ["{ 'password': process.env.PW ?? 'first:lock' }", /first/],
+  ["`${process.env.PW ?? 'first try wins'}`", /first|wins/],
+  ["client.auth('default', 'master')", /master/],
+  ["'host=cache;password=first:lock'", /first/],
+  ["'first-try-wins'", /first|wins/],
+  ["'!#%^&*~'", /#%/],
+  [String.raw`'\x73\x65\x63'`, /x73/],
+  ["['4012 8888 8888 1881', 'card:4012-8888', '(030) 555 0123', '4821']", /4012|8888|555|4821/],
+  ['f(5105105105105100) + 13_912_345_678n + 0xdeadbeef + 4821 + 48.137154', /5105|912|dead|4821|137154/],
+  ['Buffer.from([211, 47, 0x9f, 183])', /211|47|9f|183/],
+  ['account5105105105', /5105/],
+])('nothing secret is left of %s', async (value, secret) => {
+  const code = WRONG.replace('work();', () => `work(${value});`);
+  const { stdout } = await lockproofHere(['report', 'a.js:6'], { cwd: project(LINTER, { 'a.js': code }) });
+  expect(
+    stdout
+      .split('\n')
+      .find((line) => line.includes('try {'))
+      ?.slice('  try'.length),
+  ).not.toMatch(secret);
+  expect(stdout).toMatch(/'locked', 'PX', 8000, 'NX'[^]*^\d+: lockproof\/no-blind-release: /m);
+});
+
+test('a script, a key and a token keep their form', async () => {
+  const code = `import { Redis } from '@upstash/redis';
+const redis = new Redis();
+const RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then " + "return redis.call('del', KEYS[1]) " + 'else return 0 end';
+export async function run(id, work) {
+  const token = \`\${process.pid}:\${Date.now()}\`;
+  if (!(await redis.set(\`order:lock:\${id}\`, token, { nx: true, ex: 86400 }))) return;
+  try { await work(); } finally { await redis.eval(RELEASE, [\`order:lock:\${id}\`], [token]); }
+}`;
+  const { stdout } = await lockproofHere(['report', 'a.js:6'], { cwd: project(LINTER, { 'a.js': code }) });
+  expect(stdout).toContain(code);
 });
 
 const GO = `package phoenix

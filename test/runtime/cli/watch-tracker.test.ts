@@ -1,7 +1,7 @@
 /** The analysis behind `lockproof watch`, on command sequences with exact timing. */
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import { describe, expect, test } from 'vitest';
-import { compileGlob, toKeyPattern } from '../../../runtime/src/cli/redis/key-pattern.js';
+import { compileGlob, toKeyPattern, toSharedPattern } from '../../../runtime/src/cli/redis/key-pattern.js';
 import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.js';
 import { decodeCommand } from '../../../runtime/src/testing/operations.js';
 import { createTracker, type Watched } from './watched.js';
@@ -140,6 +140,20 @@ test.each([
   ['signup:ann.lee@example.com', 'signup:*'],
 ])('%s has the pattern %s', (key, pattern) => {
   expect(toKeyPattern(key)).toBe(pattern);
+});
+
+test.each([
+  ['shop:order:lock:10086', 'shop:order:lock:*'],
+  ['lock:order:10086', 'lock:order:*'],
+  ['sms:lock:+49 30 555012', 'sms:lock:*'],
+  ['refresh:lock:qwhTzRkXXpL', 'refresh:lock:*'],
+  ['refresh:qwhTzRkXXpL:device:7', 'refresh:*:device:*'],
+  ['qwhTzRkXXpL:lock', '*:lock'],
+  ['user:zoe:lock', 'user:*:lock'],
+  ['lock_zoe', 'lock_*'],
+  ['nightly:lock', 'nightly:lock'],
+])('a shared page shows %s as %s', (key, pattern) => {
+  expect(toSharedPattern(key)).toBe(pattern);
 });
 
 test('globs match as in KEYS', () => {

@@ -256,7 +256,7 @@ test('a program, a browser and `ttl` can read the result', async () => {
   });
   const worked = (async () => {
     await until('it watches', async () => (await monitorsOf(orders)) === 1);
-    await warmUp('a<b', orders);
+    await warmUp('orders', orders);
   })();
   const folder = project([], {});
   const { code, stdout } = await lockproofHere(['watch', server.url, '--json', '--html', 'locks.html'], {
@@ -264,12 +264,16 @@ test('a program, a browser and `ttl` can read the result', async () => {
     stopped: worked,
   });
   expect(code).toBe(0);
-  expect(JSON.parse(stdout)).toMatchObject({ redis: server.url, findings: [], locks: [{ kind: 'a<b:*' }] });
+  expect(JSON.parse(stdout)).toMatchObject({
+    redis: server.url,
+    findings: [],
+    locks: [{ kind: 'orders:*' }],
+  });
   const page = readFileSync(join(folder, 'locks.html'), 'utf8');
-  expect(page).toMatch(/<h2>a&#60;b:\*<\/h2>[^]*<svg /);
+  expect(page).toMatch(/<h2>orders:\*<\/h2>[^]*<svg /);
   writeFileSync(join(folder, 'watched.json'), stdout);
   const advice = await lockproofHere(['ttl', 'watched.json'], { cwd: folder });
-  expect(advice.stdout).toMatch(/^a<b:\* {2}\d+ holds$[^]*TTL in use 10 min/m);
+  expect(advice.stdout).toMatch(/^orders:\* {2}\d+ holds$[^]*TTL in use 10 min/m);
 });
 
 test('it ends by itself', async () => {
@@ -315,22 +319,23 @@ test('the deduplication keys of BullMQ are not locks', async () => {
   expect(describeFindings(seen)).toEqual([]);
 });
 
-test('keys stay text after a large value, and the dated page hides addresses', async () => {
+test('keys stay text after a large value, and the dated page shows no key', async () => {
   const file = join(project([], {}), 'locks.html');
   const { code, stdout, stderr } = await runWatch(server.url, [server.url, '--html', file], async (a, b) => {
     await a.set('catalogue', 'x'.repeat(1_000_000));
-    for (const key of ['库存:锁:1', '\u001B[2J\n<i>:1', 'signup:ann@example.com'])
+    for (const key of ['库存:锁:1', '\u001B[2J\n<i>:1', 'signup:ann@example.com', 'user:zoe:lock'])
       await releaseLate(a, b, key);
   });
   const page = readFileSync(file, 'utf8');
   expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
+  expect(stdout).toContain('库存:锁:1');
+  expect(page).toContain('DEL 库存:锁:* by');
   for (const output of [stdout, page]) {
-    expect(output).toContain('库存:锁:1');
     expect(output).not.toContain('\u001B');
     expect(output).not.toContain('[2J\n');
   }
-  expect(page).toMatch(/<\/h1>\n<p>\d{4}-\d\d-\d\d .*\n.*3 findings/);
-  expect(page).not.toMatch(/<i>|ann@/);
+  expect(page).toMatch(/<\/h1>\n<p>\d{4}-\d\d-\d\d .*\n.*4 findings/);
+  expect(page).not.toMatch(/<i>|ann@|zoe|锁:1/);
 });
 
 test('--keys and a database number select the locks', async () => {

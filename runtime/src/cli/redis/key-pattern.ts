@@ -7,7 +7,7 @@ const WORD = /^(?:[a-zA-Z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]{3,}|\p{Lo}+)$/u;
 const NUMBER = /^(?:\d+|[\da-f]{6,})$/i;
 
 /** Hides e-mail and IPv4 addresses. In a key without segments, a first word such as `signup_` is kept as the lock's name. */
-export function maskAddresses(key: string): string {
+function maskAddresses(key: string): string {
   const masked = key.replace(/\d{1,3}(?:\.\d{1,3}){3}/g, '*');
   return masked.replace(SEGMENT, (segment) => {
     if (!/.(?:@|%40)./.test(segment)) return segment;
@@ -33,6 +33,26 @@ function generalizeSegment(segment: string, isFirst: boolean): string {
   });
   return /\p{L}/u.test(pattern) ? pattern.replace(/\*.*\*/, '*') : '*';
 }
+
+const LOCK_WORD = /^(?:(?:red)?locks?|mutex|lease|锁)$/i;
+/** A longer run of letters is rather a token. */
+const MAX_WORD_LENGTH = 20;
+
+/**
+ * A pattern that may be shown to others. An id without digits looks like a part of the lock's name, so the last part that is no
+ * lock word is hidden too, unless it starts the key: `user:alice:lock` becomes `user:*:lock`.
+ */
+export function toSharedPattern(key: string): string {
+  const parts = splitPattern(toKeyPattern(key));
+  const id = parts.findLastIndex((part, index) => index % 2 === 0 && part !== '' && !LOCK_WORD.test(part));
+  const mask = (token: string): string =>
+    token.length <= 2 || (WORD.test(token) && token.length <= MAX_WORD_LENGTH) ? token : '*';
+  return parts.map((part, index) => (index === id && id > 0 ? '*' : part.replace(TOKEN, mask))).join('');
+}
+
+/** Segments are at even indexes, separators at odd ones. */
+export const splitPattern = (pattern: string): string[] =>
+  pattern.split(/[:/|]/.test(pattern) ? /([:/|])/ : /([-_.])/);
 
 /** Compiles a pattern as in the KEYS command: `*`, `?`, `[a-z]` and backslash escapes. */
 export function compileGlob(glob: string): RegExp {

@@ -10,7 +10,7 @@ import { readGuide } from '../explain/page.js';
 import { loadModel, type Model } from '../plugin.js';
 import { version } from '../installation.js';
 import { selectExcerpt } from './excerpt.js';
-import { createRenamer } from './names.js';
+import { anonymizeTokens } from './names.js';
 import { tokenize } from './tokens.js';
 
 const FLAGS = { 'no-eslint-config': { type: 'boolean' } } as const;
@@ -75,10 +75,8 @@ function anonymize(source: string, offsets: readonly number[], language: Languag
   const pages = Object.keys(model.RULES).map((rule) =>
     readFileSync(new URL(model.pageOf(rule, 'en')), 'utf8'),
   );
-  const rename = createRenamer(model.needsFrontend(language) ? [...pages, readGuide(language)] : pages);
-  return selectExcerpt(tokenize(source, language), offsets)
-    .map((token) => token.space + rename(token))
-    .join('')
+  const publicTexts = model.needsFrontend(language) ? [...pages, readGuide(language)] : pages;
+  return anonymizeTokens(selectExcerpt(tokenize(source, language), offsets), language, publicTexts)
     .replace(/[ \t]+$/gm, '')
     .replace(/\n{3,}/g, '\n\n')
     .trim();

@@ -9,8 +9,8 @@ export const catalog = {
   },
   usage: { en: 'lockproof report FILE:LINE [options]', zh: 'lockproof report FILE:LINE [选项]' },
   about: {
-    en: 'Prints the functions of the lock on this line, without comments, and the finding. Words that belong neither to the language nor to locking are replaced. Nothing is sent anywhere.',
-    zh: '输出这一行的锁涉及的函数（不含注释）和问题说明。与编程语言和锁无关的单词都会被替换。不会发送任何内容。',
+    en: 'Prints the functions of the lock on this line, without comments, and the finding. Words that belong neither to the language nor to locking are replaced, and so are addresses, passwords and long numbers. Nothing is sent anywhere.',
+    zh: '输出这一行的锁涉及的函数（不含注释）和问题说明。与编程语言和锁无关的单词，以及地址、密码和长数字都会被替换。不会发送任何内容。',
   },
   options: { 'no-eslint-config': check.options['no-eslint-config'] },
   examples: ['lockproof report src/lock.js:10'],

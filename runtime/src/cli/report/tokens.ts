@@ -1,8 +1,8 @@
-/** A lexer for all supported languages. It only separates comments, strings and names, and every word is anonymised wherever it lands. */
+/** A lexer for all supported languages. It only separates comments, strings, names and numbers, and every word is anonymised wherever it lands. */
 import type { LanguageId } from 'eslint-plugin-lockproof/project';
 
 export interface Token {
-  readonly kind: 'name' | 'other' | 'string';
+  readonly kind: 'name' | 'number' | 'other' | 'string';
   readonly text: string;
   readonly offset: number;
   /** The white space before it, without comments. */
@@ -25,15 +25,15 @@ const SYNTAX: Readonly<Record<LanguageId, { comment: RegExp; string: RegExp }>> 
 
 export function tokenize(source: string, language: LanguageId): Token[] {
   const { comment, string } = SYNTAX[language];
-  const pattern = String.raw`(\s+)|(${comment.source})|(${string.source}|${QUOTED.source})|([\p{L}_$][\p{L}\p{N}_$]*)|\d\w*|[^]`;
+  const pattern = String.raw`(\s+)|(${comment.source})|(${string.source}|${QUOTED.source})|([\p{L}_$][\p{L}\p{N}_$]*)|(\d\w*)|[^]`;
   const tokens: Token[] = [];
   let space = '\n';
   for (const match of source.matchAll(new RegExp(pattern, 'gu'))) {
-    const [text, isSpace, isComment, isString, isName] = match;
+    const [text, isSpace, isComment, isString, isName, isNumber] = match;
     if (isSpace) space += text.replaceAll('\r', '');
     else if (!isComment) {
       tokens.push({
-        kind: isString ? 'string' : isName ? 'name' : 'other',
+        kind: isString ? 'string' : isName ? 'name' : isNumber ? 'number' : 'other',
         text,
         offset: match.index,
         space,

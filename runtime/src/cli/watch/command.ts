@@ -70,7 +70,8 @@ export const command = defineCommand(
     if (terminal.json) terminal.result(toJson(result, texts));
     else printSummary(call, result);
     // Last, so that an unwritable path does not lose the result.
-    if (values.html !== undefined) await writeOutput(values.html, toHtml(result, texts), call);
+    if (values.html !== undefined)
+      await writeOutput(values.html, toHtml(result, values.keys ?? [], texts), call);
     if (findings.total > 0) return EXIT.found;
     return result.gaps.length > 0 ? EXIT.failed : EXIT.fine;
   },

@@ -1,5 +1,5 @@
-/** The result of a watch as one self-contained page. It is meant to be shared, so addresses in keys are masked. */
-import { maskAddresses } from '../redis/key-pattern.js';
+/** The result of a watch as one self-contained page. It is meant to be shared, so it shows key patterns, and no key. */
+import { toSharedPattern } from '../redis/key-pattern.js';
 import type { Texts } from '../texts/index.js';
 import { extendBars, toBars } from '../ttl/bars.js';
 import { escapeMarkup, toSvg } from '../ttl/svg.js';
@@ -30,10 +30,15 @@ const element = (name: string, text: string, className = ''): string =>
 const row = (cell: 'th' | 'td', texts: readonly string[]): string =>
   `<tr>${texts.map((text) => element(cell, text)).join('')}</tr>`;
 
-export function toHtml(result: WatchResult, texts: Texts): string {
+/** @param globs those of `--keys`, which may be whole keys */
+export function toHtml(result: WatchResult, globs: readonly string[], texts: Texts): string {
   const { watch } = texts;
   const { groups } = result.findings;
-  const shown = groups.slice(0, MAX_PATTERNS_SHOWN);
+  const shown = groups
+    .slice(0, MAX_PATTERNS_SHOWN)
+    .map((group) => ({ ...group, kind: toSharedPattern(group.kind) }));
+  const maskGlobs = (text: string): string =>
+    globs.reduce((masked, glob) => masked.replaceAll(glob, () => toSharedPattern(glob)), text);
   const title = watch.pageTitle(result.redis);
   const date = `${result.startedAt.toISOString().slice(0, 19).replace('T', ' ')} UTC`;
   const verdict = summarize(result, texts);
@@ -44,13 +49,13 @@ export function toHtml(result: WatchResult, texts: Texts): string {
     element('h1', title),
     element(
       'p',
-      `${date} · ${watch.progress(Math.ceil(result.durationMs / 1_000), result.commands)} · ${result.scope}`,
+      `${date} · ${watch.progress(Math.ceil(result.durationMs / 1_000), result.commands)} · ${maskGlobs(result.scope)}`,
     ),
     element('p', verdict.text, `verdict ${verdict.color}`),
-    ...result.gaps.map((gap) => element('p', gap, 'yellow')),
+    ...result.gaps.map((gap) => element('p', maskGlobs(gap), 'yellow')),
     renderOverview(shown, texts),
     groups.length > shown.length ? element('p', watch.morePatterns(groups.length - shown.length)) : '',
-    ...listNotes(result, texts).map((note) => element('p', note)),
+    ...listNotes(result, texts, toSharedPattern).map((note) => element('p', note)),
     ...shown.map((group, index) => `<section id="finding-${index}">${renderGroup(group, texts)}</section>`),
     ...result.locks
       .slice(0, MAX_PATTERNS_SHOWN)
@@ -70,7 +75,7 @@ function renderOverview(groups: readonly FindingGroup[], { watch }: Texts): stri
 
 function renderGroup({ fault, kind, count, examples }: FindingGroup, texts: Texts): string {
   const { watch } = texts;
-  const masked = examples.map((finding) => ({ ...finding, key: maskAddresses(finding.key) }));
+  const masked = examples.map((finding) => ({ ...finding, key: kind }));
   const items = masked.map((finding) => {
     const mark = finding.isSure ? element('b', watch.surely, 'red') : element('b', watch.probably, 'yellow');
     return `<li>${mark} ${escapeMarkup(describeFinding(finding, texts))}`;
@@ -97,7 +102,7 @@ function renderLock(lock: Measured, { watch }: Texts): string {
     ttlMs ?? 0,
   );
   return [
-    element('h2', kind),
+    element('h2', toSharedPattern(kind)),
     element('p', watch.usageOf(lock)),
     `<table>${row('th', ['', 'P50', 'P95', 'P99'])}`,
     row('td', [watch.waited, ...formatPercentiles(waitMs)]),

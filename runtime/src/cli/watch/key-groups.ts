@@ -1,12 +1,10 @@
 /** Keeps one value per key pattern, in bounded memory. A position with many different words, such as user names, becomes `*`. */
+import { splitPattern } from '../redis/key-pattern.js';
 
 const MAX_PATTERNS = 1_000;
 const MAX_VARIANTS = 20;
 /** The first segment usually names the lock, so it is generalised later. */
 const MAX_FIRST_VARIANTS = 50;
-
-/** Segments are at even indexes, separators at odd ones. */
-const split = (pattern: string): string[] => pattern.split(/[:/|]/.test(pattern) ? /([:/|])/ : /([-_.])/);
 
 /** Identifies a position among the patterns of the same prefix and length. */
 const positionOf = (parts: readonly string[], index: number): string =>
@@ -38,7 +36,7 @@ export class KeyGroups<Group extends { merge(other: Group): void }> {
   }
 
   #generalize(pattern: string): string {
-    const parts = split(pattern);
+    const parts = splitPattern(pattern);
     for (let index = 0; index < parts.length; index += 2) {
       if (this.#wildcards.has(positionOf(parts, index))) parts[index] = '*';
     }
@@ -52,7 +50,7 @@ export class KeyGroups<Group extends { merge(other: Group): void }> {
       return;
     }
     this.#groups.set(pattern, group);
-    const parts = split(pattern);
+    const parts = splitPattern(pattern);
     for (let index = 0; index < parts.length; index += 2) {
       const position = positionOf(parts, index);
       const variants = this.#variants.get(position) ?? new Set();

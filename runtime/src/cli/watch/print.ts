@@ -63,12 +63,16 @@ export function summarize(
   return { color: 'green', text: watch.clean(commands) };
 }
 
-export function listNotes({ locks, undecided, findings }: WatchResult, { watch }: Texts): string[] {
+export function listNotes(
+  { locks, undecided, findings }: WatchResult,
+  { watch }: Texts,
+  mask = (kind: string) => kind,
+): string[] {
   const reported = new Set(findings.groups.map(({ kind }) => kind));
   const notes = undecided
     .filter(({ kind }) => !reported.has(kind))
     .slice(0, MAX_PATTERNS_SHOWN)
-    .map(({ kind, count }) => watch.undecided(singleLine(kind), count));
+    .map(({ kind, count }) => watch.undecided(singleLine(mask(kind)), count));
   const omitted = Math.max(locks.length, undecided.length) - MAX_PATTERNS_SHOWN;
   if (omitted > 0) notes.push(watch.morePatterns(omitted));
   if (locks.length === 0) notes.push(watch.noHolds);
