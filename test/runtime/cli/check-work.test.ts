@@ -33,6 +33,16 @@ test.each([[[]], [['--fix']]])(
   },
 );
 
+test('twice the files with one wrong key take about twice the work', async () => {
+  const request = CLIENT + blindLock().replace('key, token,', "key, '1',");
+  const withFiles = (length: number): string =>
+    project([], Object.fromEntries(Array.from({ length }, (_, index) => [`step${index}.js`, request])));
+  const few = sumWork(await workOf(withFiles(3)));
+  const many = sumWork(await workOf(withFiles(6)));
+  for (const field of ['steps', 'runs', 'parsedCalls'] as const)
+    expect(many[field] / few[field], field).toBeLessThan(2.5);
+});
+
 test('a plain check of many files plans three fixes and names the command for the rest, and --json plans all', async () => {
   const cwd = withLocks(5, 100);
   const { stdout } = await check(cwd);

@@ -15,6 +15,7 @@ import { ancestorsOf } from '../paths.js';
 import type { Model } from '../plugin.js';
 import type { SourceFile } from './discover.js';
 import type { CheckOptions } from './options.js';
+import { Previews } from './previews.js';
 import type { Progress } from './progress.js';
 import type { FixDescription, ReportedFinding } from './result.js';
 
@@ -38,6 +39,7 @@ export interface FileReport extends FileSummary {
 
 export class Analyzer {
   readonly project: Project;
+  readonly previews: Previews;
   readonly setup: AnalyzerSetup;
   readonly #model: Model;
   readonly #progress: Progress | undefined;
@@ -54,6 +56,7 @@ export class Analyzer {
       keepsCacheApart: setup.isNarrowed && setup.configs.size > 0,
       configFor: (path) => this.#configFor(path),
     });
+    this.previews = new Previews(this.project);
   }
 
   async analyze({ path, explicit }: SourceFile): Promise<FileReport> {

@@ -7,18 +7,21 @@ export interface Entry extends Defect<ReportedFinding> {
   readonly repair: Repair | null;
 }
 
+/** The same fault in another file gets an entry there. */
+const mayJoin = (a: ReportedFinding, b: ReportedFinding): boolean =>
+  a.fix?.kind === b.fix?.kind && (a.path === b.path || a.rule !== b.rule);
+
 /** Two defects of one lock, such as a separate EXPIRE and a blind DEL, may end in the same rewrite. */
 async function joinByFix(defects: readonly Defect<ReportedFinding>[], { analyzer }: Run): Promise<Entry[]> {
-  const resultOf = async ({ findings: [finding] }: Defect<ReportedFinding>): Promise<string | undefined> => {
-    const fix = finding.fix && (await analyzer.project.previewCompleteFix(finding.fixedWith ?? finding));
+  const resultOf = async ({ findings }: Defect<ReportedFinding>): Promise<string | undefined> => {
+    const fix = findings[0].fix && (await analyzer.previews.of(findings));
     return fix?.files.map(({ path, after }) => path + after).join();
   };
   const entries: Entry[] = [];
   for (const defect of defects) {
     const index = entries.findLastIndex(({ locks }) => locks.some((lock) => defect.locks.includes(lock)));
     const other = entries[index];
-    const result =
-      other && other.findings[0].fix?.kind === defect.findings[0].fix?.kind && (await resultOf(defect));
+    const result = other && mayJoin(other.findings[0], defect.findings[0]) && (await resultOf(defect));
     if (other && result && result === (await resultOf(other)))
       entries[index] = { ...other, findings: [...other.findings, ...defect.findings] };
     else entries.push({ ...defect, repair: null });

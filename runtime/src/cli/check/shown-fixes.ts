@@ -1,5 +1,5 @@
 /** Planning a fix costs more than finding its defect, so only the fixes that the output shows are planned. */
-import { isDeepStrictEqual } from 'node:util';
+import { removesAll } from './previews.js';
 import { countChecked, type CheckResult, type ReportedFinding } from './result.js';
 import type { RunContext } from './run.js';
 
@@ -50,12 +50,9 @@ async function shareFixes(
     for (const defect of defects.filter((each) => each.findings[0].fix?.kind === kind)) {
       const [first] = defect.findings;
       const waiting = declined.filter((other) => other.locks.some((lock) => defect.locks.includes(lock)));
-      const fix = waiting.length > 0 ? await analyzer.project.previewCompleteFix(first) : null;
+      const fix = waiting.length > 0 ? await analyzer.previews.of(defect.findings) : null;
       if (!fix) continue;
-      const isRemoved = ({ path, rule, within, keyPattern }: ReportedFinding): boolean =>
-        fix.files.some((file) => file.path === path) &&
-        !fix.left.some((left) => isDeepStrictEqual(left, { path, rule, within, keyPattern }));
-      const repaired = waiting.filter((other) => other.findings.every(isRemoved));
+      const repaired = waiting.filter((other) => removesAll(fix, other.findings));
       for (const finding of repaired.flatMap((other) => other.findings))
         shared.set(finding, { ...finding, fix: first.fix, fixedWith: first });
     }

@@ -143,7 +143,7 @@ function formatFix({ findings }: Entry, run: Run): string[] {
 }
 
 async function formatPreview({ findings }: Entry, run: Run): Promise<string[]> {
-  const fix = await run.analyzer.project.previewCompleteFix(findings[0].fixedWith ?? findings[0]);
+  const fix = await run.analyzer.previews.of(findings);
   return fix ? drawPreview(fix, findings, run) : [];
 }
 
