@@ -1,5 +1,4 @@
 /** The parts of the plugin that the extension bundles without the engine. They are no public interface. */
-export { isTracked } from '../workspace/tracked.js';
 export { extractScripts, isComponent } from '../frontends/parse/components.js';
 export { canonicalPath } from '../workspace/canonical-path.js';
 export { languageOfFile, LANGUAGES, needsFrontend } from '../workspace/languages.js';

@@ -25,7 +25,7 @@ import { raceOf } from '../locks/race.js';
 import { luaLanguage } from '../frontends/lua/language.js';
 import { soleKeyPatternOf } from '../rules/messages.js';
 import type { Model, OpenFile } from '../project/interfaces.js';
-import { resolveRule } from '../rules/levels.js';
+import { resolveRule, UNSELECTED } from '../rules/levels.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
 import { placeOf } from '../semantic/syntax/place.js';
@@ -228,7 +228,9 @@ function analyzeLua(request: SummaryRequest, text: string): StoredResult {
   const reported = runRules(request, text, parsed.ast.comments, (rule) =>
     runLuaRule(rule, text, request.path),
   );
-  return { ...CLEAN, findings: reported.flatMap(({ finding, isDisabled }) => (isDisabled ? [] : finding)) };
+  const select = (isDisabled: boolean): StoredFinding[] =>
+    reported.filter((each) => each.isDisabled === isDisabled).map(({ finding }) => finding);
+  return { ...CLEAN, findings: select(false), suppressed: select(true) };
 }
 
 function analyzeWithinBudget(request: SummaryRequest, file: OpenFile): StoredResult {
@@ -334,7 +336,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Stor
 interface Reported<Kind extends Message> {
   readonly report: Kind;
   readonly finding: StoredFinding;
-  /** True if a comment disables the finding. */
+  /** True if a comment, an exclusion or the level `off` hides the finding. */
   readonly isDisabled: boolean;
 }
 
@@ -375,14 +377,17 @@ function runRules<Kind extends Message>(
     const { severity = 'off', options } = resolveRule(rule, layers);
     // The configuration file has the last word on what a rule can also obey under ESLint.
     const configured = resolveRule(rule, [model.workspace.configOf(path).rules]);
-    if (severity === 'off' || configured.severity === 'off') return [];
-    return run(rule, { ...options, ...configured.options }).map((report) => ({
+    const isOff = severity === 'off' || configured.severity === 'off';
+    // A lock does not become right because a rule of `recommended` is turned off, so such a rule still runs.
+    const isUnselected = layers.some((layer) => layer[rule.name] === UNSELECTED);
+    if (isOff && (rule.preset !== 'recommended' || isUnselected)) return [];
+    const reported = run(rule, { ...options, ...configured.options }).map((report) => ({
       report,
       finding: {
         ...lines.locate(path, report.range),
         rule: RULE_PREFIX + rule.name,
         messageId: report.messageId,
-        severity,
+        severity: severity === 'off' ? ('warning' as const) : severity,
         language,
         data: report.data,
         keyPattern: null,
@@ -394,7 +399,11 @@ function runRules<Kind extends Message>(
       isDisabled:
         directives.findDisabledRule(rule.name, report) !== undefined || hasExcludedCause(model, report),
     }));
-  })
-    .flatMap((each) => applyFormerRules(each, layers))
-    .sort((a, b) => compareLocations(a.finding, b.finding));
+    return reported.map((each) => {
+      const [levelled] = isOff ? [] : applyFormerRules(each, layers);
+      return (
+        levelled ?? { ...each, finding: { ...each.finding, isRuleOff: true as const }, isDisabled: true }
+      );
+    });
+  }).sort((a, b) => compareLocations(a.finding, b.finding));
 }

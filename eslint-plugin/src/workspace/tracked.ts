@@ -1,7 +1,6 @@
 /**
  * Tells whether git tracks a path. It reads git's index (see `man gitformat-index`) and starts no git, which many CI images
  * lack, which refuses a checkout of another user, and which the configuration of an untrusted repository can make run programs.
- * The VS Code client bundles this file too.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';

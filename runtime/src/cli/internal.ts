@@ -1,4 +1,5 @@
 /** The parts of the command line that the extension bundles. They are no public interface. */
+export { Discovery } from './check/discover.js';
 export { findDockerFaults } from './docker/faults.js';
 export { DOCKER_TEXTS } from './docker/texts.js';
 export {

@@ -1,4 +1,4 @@
-/** A name or a `.gitignore` takes no file of the application out of a check. */
+/** Nothing passes unchecked: a name or a `.gitignore` takes no file of the application out of a check. */
 import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,6 +18,12 @@ const git = (cwd: string, ...args: string[]) =>
 
 const wrongFiles = async (cwd: string): Promise<string[]> =>
   (await checkJson(cwd, '--rule', 'no-blind-release')).wrongFiles;
+
+test('a lock whose findings are turned off is suppressed, and does not pass', async () => {
+  const rules = { 'no-blind-release': 'off', 'require-unique-token': 'off' };
+  const cwd = project([], { 'a.js': WRONG, 'lockproof.config.json': JSON.stringify({ rules }) });
+  expect(await checkJson(cwd)).toMatchObject({ code: 0, summary: { pass: 0, suppressed: 1 } });
+});
 
 describe('a file that a .gitignore matches', () => {
   const LONG = `src/lib/${'a'.repeat(200)}.js`;

@@ -37,6 +37,8 @@ export interface Finding extends Location {
   readonly formerFiles?: readonly string[];
   readonly messageId: string;
   readonly severity: 'error' | 'warning';
+  /** Set on a suppressed finding whose rule is turned off. */
+  readonly isRuleOff?: true;
   /** Without advice on fixing, which depends on a fix plan. */
   readonly message: string;
   /** The message's first clause, which says what is wrong. */
@@ -192,6 +194,8 @@ export interface Use extends Location {
   readonly within: string | null;
   /** For a release or renewal without an atomic comparison: the helper's file, if its defects are reported there. */
   readonly checkedIn?: string;
+  /** Set for a command of `sendCommand`, if its client may have a `keyPrefix`. */
+  readonly skipsPrefix?: true;
   /** The call that sends the command, then its callers. */
   readonly callStack: readonly Location[];
 }
@@ -301,7 +305,7 @@ export interface Lock extends LockFragment {
   readonly obligations: readonly ObligationRow[];
   /** Includes the findings of helpers that harm this lock; their `lockId` names the helper's own record. */
   readonly findings: readonly Finding[];
-  /** The findings that comments disable. They do not change the verdict. */
+  /** The findings that a comment, an exclusion or the level `off` hides. They do not change the verdict. */
   readonly suppressed: readonly Finding[];
 }
 
@@ -310,7 +314,7 @@ export interface FileSummary {
   readonly outcome: Outcome;
   /** In source order, after rule levels and disable comments. */
   readonly findings: readonly Finding[];
-  /** The findings that comments disable. */
+  /** The findings that a comment, an exclusion or the level `off` hides. */
   readonly suppressed: readonly Finding[];
   readonly locks: readonly LockFragment[];
   /** Gaps that belong to no lock. */

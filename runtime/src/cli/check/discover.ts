@@ -18,6 +18,16 @@ import type { Texts } from '../texts/index.js';
 import { outcomeOf, type FileOutcome } from './result.js';
 
 type Matchers = readonly PathMatcher[];
+type FileModel = Pick<
+  Model,
+  | 'canonicalPath'
+  | 'compilePatterns'
+  | 'decode'
+  | 'isIgnored'
+  | 'isInstalledFolder'
+  | 'isTracked'
+  | 'languageOfFile'
+>;
 
 /** Third-party code that projects commit. */
 const VENDORED = /(?:^|\/)\.pnp\.[^/]*$|\.min\.[cm]?js$|(?:^|\/)vendor\/.*\.go$/;
@@ -37,11 +47,11 @@ export class Discovery {
   readonly outcomes: FileOutcome[] = [];
   /** The arguments that name a folder without a source file. */
   readonly emptyFolders: string[] = [];
-  readonly #model: Model;
+  readonly #model: FileModel;
   readonly #texts: Texts;
   readonly #isExcluded: (path: string) => boolean;
 
-  constructor(model: Model, isExcluded: (path: string) => boolean, texts: Texts) {
+  constructor(model: FileModel, isExcluded: (path: string) => boolean, texts: Texts) {
     this.#model = model;
     this.#isExcluded = isExcluded;
     this.#texts = texts;

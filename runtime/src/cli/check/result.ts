@@ -132,7 +132,7 @@ export const countChecked = ({ analysed, outcomes }: CheckResult): number =>
 
 export type Verdict = Lock['verdict'] | 'suppressed' | 'unchecked';
 
-/** A lock has not passed if comments or exclusions hide its findings, or if `--rule` left out the rules that may have some. */
+/** A lock has not passed if its findings are hidden, or if `--rule` left out the rules that may have some. */
 export function verdictOf({ verdict, suppressed }: Lock, { rules }: CheckOptions): Verdict {
   if (verdict !== 'pass') return verdict;
   if (suppressed.length > 0) return 'suppressed';

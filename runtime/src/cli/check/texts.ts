@@ -85,6 +85,7 @@ export const catalog = {
     suppressed: { en: 'Suppressed', zh: '已忽略' },
     unchecked: { en: 'Other rules not checked', zh: '未检查其他规则' },
   },
+  ruleOff: message({ en: (rule: string) => `${rule} is turned off`, zh: (rule) => `${rule} 已关闭` }),
   disabledRule: message({
     en: (rule: string) => `a comment or an exclusion hides ${rule}`,
     zh: (rule) => `${rule} 已被注释或排除规则隐藏`,

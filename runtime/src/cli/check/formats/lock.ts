@@ -65,7 +65,10 @@ function listReasons(lock: Lock, run: Run): string[] {
       ...(hasBasis ? basis : []).map(describeBasis),
       ...describeGaps(gaps.filter(isUnlisted)).map((gap) => `? ${gap}`),
       ...findings.filter(isUnlisted).map((each) => `× ${describeFinding(each)}`),
-      ...suppressed.map((each) => `! ${formatPosition(each)}: ${check.disabledRule(each.rule)}`),
+      ...suppressed.map(
+        (each) =>
+          `! ${formatPosition(each)}: ${(each.isRuleOff ? check.ruleOff : check.disabledRule)(each.rule)}`,
+      ),
       ...(action === null || isInTable ? [] : [`→ ${action}`]),
     ]
       .filter((line, index, all) => all.indexOf(line) === index)
