@@ -131,7 +131,7 @@ test('a CommonJS project under NestJS, compiled by tsc', async () => {
   expect(await start(path, 'dist/main.js')).toEqual(HELD_AND_GIVEN_BACK);
 });
 
-// A fix imports the runtime in every project that allows Node 20 or later.
+// The fixes of earlier releases have imported the runtime in projects on Node 20 or later.
 describe.each(['20.19', '22', '24', '26'])('on Node %s', (version) => {
   test('ES modules and CommonJS take a lock and give it back', async () => {
     const path = join(folder, `node-${version}`);

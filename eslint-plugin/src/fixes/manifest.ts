@@ -1,13 +1,11 @@
 /** What the package around a file allows a fix to do. */
 import type { SourceFile } from '../semantic/sources.js';
+import { majorOfNode, MIN_NODE_MAJOR } from '../support/node-version.js';
 import { join, realPath } from '../workspace/files.js';
 import { isObject, type JsonFile } from '../workspace/json.js';
 import { manifestsAbove, RUNTIME } from '../workspace/manifests.js';
 import { dependsOn } from '../workspace/packages.js';
 import { matching } from '../workspace/text-facts.js';
-
-/** The oldest major version that has every feature which the runtime uses. */
-const MIN_NODE_MAJOR = 20;
 
 export const supportsRuntime = (file: SourceFile): boolean => oldestNodeMajor(file) >= MIN_NODE_MAJOR;
 
@@ -18,9 +16,13 @@ export const mayImportRuntime = (file: SourceFile): boolean =>
 export const hasRuntime = (file: SourceFile): boolean =>
   file.settings.addsRuntime || dependsOn(file.path, RUNTIME);
 
-/** True if the package cannot run on a Node.js that is too old for the runtime: it uses the runtime, or names a version. */
-export const needsModernNode = (file: SourceFile): boolean =>
-  mayImportRuntime(file) || (supportsRuntime(file) && oldestNodeMajor(file) < Infinity);
+const NODE_WITH_GLOBAL_CRYPTO = 20;
+
+/** True if the package cannot run on a Node.js without the global `crypto`: it uses the runtime, or names a version. */
+export function needsModernNode(file: SourceFile): boolean {
+  const oldest = oldestNodeMajor(file);
+  return oldest === Infinity ? mayImportRuntime(file) : oldest >= NODE_WITH_GLOBAL_CRYPTO;
+}
 
 /** True if the runtime is still there after `npm ci --omit=dev`: as a dependency, or as a workspace. */
 export function isRuntimeInProduction(path: string): boolean {
@@ -35,30 +37,34 @@ export function isRuntimeInProduction(path: string): boolean {
   );
 }
 
-/** Files that pin the version of Node.js, each with the pattern of its major version. */
+/** Files that pin the version of Node.js, each with the pattern of its major version or of the name of its line. */
 const VERSION_FILES = {
-  '.nvmrc': /^v?(\d+)/,
-  '.node-version': /^v?(\d+)/,
-  '.tool-versions': /^nodejs +(\d+)/m,
-  Dockerfile: /^FROM +(?:\S+ +)?(?:\S+\/)?node:(\d+)/im,
+  '.nvmrc': /^\s*(?:v?(?=\d)|lts\/)(\w+)/gm,
+  '.node-version': /^\s*(?:v?(?=\d)|lts[/-])(\w+)/gm,
+  '.tool-versions': /^node(?:js)? +(\d+)/gm,
+  Dockerfile:
+    /^(?:FROM +(?:\S+ +)?(?:\S+\/)?node:|ARG +NODE_VERSION=["']?)(\d+|erbium|fermium|gallium|hydrogen|iron|jod|krypton)/gim,
 };
 
 /** The oldest major version of Node.js that the package allows or pins; `Infinity` if it names none. */
 function oldestNodeMajor({ path, project: { files } }: SourceFile): number {
   const manifests = manifestsAbove(path);
-  const range = manifests
-    .map(({ json }) => (json.engines as { node?: unknown } | null | undefined)?.node)
-    .find((node) => typeof node === 'string');
-  const allowed = (range?.split('||') ?? []).map((part) =>
-    /^\s*</.test(part) ? '0' : /\d+/.exec(part)?.[0],
+  const ranges = ['engines', 'volta'].map((field) =>
+    manifests
+      .map(({ json }) => (json[field] as { node?: unknown } | null | undefined)?.node)
+      .find((node) => typeof node === 'string'),
   );
+  const allowed = ranges
+    .flatMap((range) => range?.split('||') ?? [])
+    .flatMap((part) => (/^\s*</.test(part) ? '0' : (/\d+/.exec(part)?.[0] ?? [])));
   const pinned = manifests.flatMap((manifest) =>
-    Object.entries(VERSION_FILES).map(([name, pattern]) => {
+    Object.entries(VERSION_FILES).flatMap(([name, pattern]) => {
       const file = join(manifest.path, '..', name);
-      return files.exists(file) ? pattern.exec(files.readText(file) ?? '')?.[1] : undefined;
+      const text = files.exists(file) ? (files.readText(file) ?? '') : '';
+      return Array.from(text.matchAll(pattern), ([, version = '']) => version);
     }),
   );
-  return Math.min(...[...allowed, ...pinned].flatMap((major) => (major === undefined ? [] : Number(major))));
+  return Math.min(...[...allowed, ...pinned].map(majorOfNode));
 }
 
 /** Every release from this major version on has `randomUUID` and the `node:` prefix. */

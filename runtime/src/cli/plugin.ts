@@ -27,7 +27,7 @@ export async function findModel(texts: Texts, { trustsProject }: Trust): Promise
 }
 
 export async function loadModel(texts: Texts, trust: Trust = { trustsProject: true }): Promise<Model> {
-  // From version 22, Node can keep the compiled analyser between runs, in its temporary folder.
-  (process.getBuiltinModule('node:module') as { enableCompileCache?: () => void }).enableCompileCache?.();
+  // Node keeps the compiled analyser between runs, in its temporary folder.
+  process.getBuiltinModule('node:module').enableCompileCache();
   return (await import(await findModel(texts, trust))) as Model;
 }

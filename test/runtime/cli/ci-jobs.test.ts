@@ -139,18 +139,13 @@ const engines = (node: string): Files => ({ 'package.json': { engines: { node } 
 
 test.each<[Files, string, object]>([
   [{}, '26', { 'node-version': 26 }],
-  [{ '.nvmrc': 'v24.3.0\n', ...engines('>=20') }, '24.3.0', { 'node-version-file': '.nvmrc' }],
+  [{ '.nvmrc': 'v26.3.0\n', ...engines('>=20') }, '26.3.0', { 'node-version-file': '.nvmrc' }],
   [{ '.nvmrc': '# ours\nlts/*\n' }, 'lts', { 'node-version-file': '.nvmrc' }],
-  [{ '.nvmrc': 'lts/jod' }, 'jod', { 'node-version-file': '.nvmrc' }],
-  [
-    { '.tool-versions': 'ruby 3.4.1\nnodejs 20.19.2\n' },
-    '20.19.2',
-    { 'node-version-file': '.tool-versions' },
-  ],
-  [{ '.node-version': '20.11.0' }, '20', { 'node-version': 20 }],
-  [{ '.nvmrc': '18' }, '26', { 'node-version': 26 }],
-  [{ '.nvmrc': 'lts/hydrogen' }, '26', { 'node-version': 26 }],
-  [{ 'package.json': { volta: { node: '24.1.0' } } }, '24.1.0', { 'node-version': '24.1.0' }],
+  [{ '.nvmrc': 'lts/lithium' }, 'lithium', { 'node-version-file': '.nvmrc' }],
+  [{ '.tool-versions': 'ruby 3.4.1\nnodejs 27.1.2\n' }, '27.1.2', { 'node-version-file': '.tool-versions' }],
+  [{ '.node-version': '24.11.0' }, '26', { 'node-version': 26 }],
+  [{ '.nvmrc': 'lts/krypton' }, '26', { 'node-version': 26 }],
+  [{ 'package.json': { volta: { node: '26.1.0' } } }, '26.1.0', { 'node-version': '26.1.0' }],
   [
     { 'package.json': { devEngines: { runtime: { name: 'node', version: '^26' } } } },
     '26',
@@ -159,11 +154,11 @@ test.each<[Files, string, object]>([
   [engines('>=18'), '26', { 'node-version': 26 }],
   [engines('>= 28.0.0'), '28', { 'node-version': 28 }],
   [engines('>26'), '28', { 'node-version': 28 }],
-  [engines('^22 || ^24'), '24', { 'node-version': 24 }],
-  [engines('>=18 <21'), '20', { 'node-version': 20 }],
-  [engines('18 - 20'), '20', { 'node-version': 20 }],
-  [engines('^18.18 || ^20.9.0'), '20', { 'node-version': 20 }],
-  [engines('22.20.x'), '22.20', { 'node-version': '22.20' }],
+  [engines('^22 || ^24'), '26', { 'node-version': 26 }],
+  [engines('>=27 <28'), '27', { 'node-version': 27 }],
+  [engines('18 - 20'), '26', { 'node-version': 26 }],
+  [engines('22.20.x'), '26', { 'node-version': 26 }],
+  [engines('26.20.x'), '26.20', { 'node-version': '26.20' }],
 ])('with %j, the job runs on Node %s', (files, tag, setup) => {
   expect(planGitlab('', files).image).toBe(`node:${tag}`);
   const [workflow] = planJobs(create({ ...files, '.github/workflows/ci.yml': '' }));
@@ -180,10 +175,13 @@ const PNPM = ['pnpm install --frozen-lockfile', 'pnpm exec lockproof'];
 const BERRY = ['yarn install --immutable', 'yarn run lockproof'];
 
 test.each<[Files, string[]]>([
+  [engines('>=22'), ['npm install', 'npx --no lockproof']],
+  [engines('^22'), ['npm install', 'npx --no lockproof'].map((line) => `npm_config_force=true ${line}`)],
   [
-    { ...pnpmLock("'9.0'"), 'package.json': { packageManager: 'pnpm@9.1.0' }, '.nvmrc': '24' },
-    ['corepack enable', ...PNPM],
+    { 'yarn.lock': '', '.nvmrc': '22' },
+    [...COREPACK, 'YARN_IGNORE_ENGINES=true yarn install', 'YARN_IGNORE_ENGINES=true yarn run lockproof'],
   ],
+  [{ ...YARN_4, '.nvmrc': '22' }, [...COREPACK, 'corepack install --global yarn@4', ...BERRY]],
   [{ ...pnpmLock("'9.0'"), 'package.json': { packageManager: 'pnpm@9.1.0' } }, [...COREPACK, ...PNPM]],
   [
     { ...pnpmLock("'9.0'"), 'node_modules/.modules.yaml': 'packageManager: pnpm@9.15.4\n' },

@@ -4,7 +4,6 @@ import { readManifest } from '../manifest.js';
 import { readOrEmpty } from '../paths.js';
 import { findInstallRoot, installingAll, listLockFiles, managerOf, type ManagerName } from '../project.js';
 import { listIgnoredByGit } from './ignored.js';
-import type { NodeVersion } from './job-node.js';
 
 interface Setup {
   /** The commands that get the package manager itself. */
@@ -13,22 +12,22 @@ interface Setup {
   readonly frozen: string | null;
 }
 
-/** @param corepack the commands that enable Corepack, which runs the version that `packageManager` names */
-type PlanSetup = (root: string, corepack: readonly string[]) => Setup;
+/** Corepack runs the version that `packageManager` names. `--force` replaces the `yarn` that Node's images have. */
+const COREPACK = ['npm install --global --force corepack', 'corepack enable'];
 
-const SETUPS: Readonly<Record<ManagerName, PlanSetup>> = {
+const SETUPS: Readonly<Record<ManagerName, (root: string) => Setup>> = {
   npm: () => ({ prepare: [], frozen: null }),
-  pnpm: (root, corepack) => ({
+  pnpm: (root) => ({
     // Without `packageManager`, Corepack takes the newest pnpm, which refuses the lock files and settings of older ones.
-    prepare: readPinned(root, 'pnpm') ? corepack : [`npm install --global pnpm@${findPnpmVersion(root)}`],
+    prepare: readPinned(root, 'pnpm') ? COREPACK : [`npm install --global pnpm@${findPnpmVersion(root)}`],
     frozen: '--frozen-lockfile',
   }),
-  yarn(root, corepack) {
+  yarn(root) {
     const major = findYarnMajor(root);
     // Corepack's default is Yarn 1, which hands over to a release that the project has committed.
     const isKnown = readPinned(root, 'yarn') ?? /^yarnPath:/m.test(readOrEmpty(join(root, '.yarnrc.yml')));
     return {
-      prepare: major === 1 || isKnown ? corepack : [...corepack, `corepack install --global yarn@${major}`],
+      prepare: major === 1 || isKnown ? COREPACK : [...COREPACK, `corepack install --global yarn@${major}`],
       frozen: major === 1 ? '--frozen-lockfile' : '--immutable',
     };
   },
@@ -50,7 +49,7 @@ function readPinned(root: string, name: ManagerName): string | undefined {
   return String(packageManager).startsWith(`${name}@`) ? findVersionIn(packageManager) : undefined;
 }
 
-/** By the major version of the lock file's format. Every version since 9 writes format 9, and 10 is the last that runs on Node 20. */
+/** By the major version of the lock file's format. Every version since 9 writes format 9. */
 const PNPM_BY_LOCK_FILE: Readonly<Partial<Record<string, string>>> = { 5: '7', 6: '8' };
 const DEFAULT_PNPM = '10';
 
@@ -72,15 +71,18 @@ function findYarnMajor(root: string): number {
   return format <= 4 ? 2 : format <= 6 ? 3 : 4;
 }
 
-/** The last line of Node that includes Corepack. */
-const LAST_WITH_COREPACK = 24;
+/** What lets a command run on a newer Node than the project asks for. Bun and later versions of Yarn do so anyway. */
+export function findEnginesOverride(folder: string): string {
+  const manager = managerOf(folder);
+  if (manager === 'npm') return 'npm_config_force=true ';
+  if (manager === 'pnpm') return 'npm_config_engine_strict=false pnpm_config_engine_strict=false ';
+  const isYarn1 = manager === 'yarn' && findYarnMajor(findInstallRoot(folder).root) === 1;
+  return isYarn1 ? 'YARN_IGNORE_ENGINES=true ' : '';
+}
 
-export function listInstallCommands(folder: string, node: NodeVersion): string[] {
+export function listInstallCommands(folder: string): string[] {
   const { root } = findInstallRoot(folder);
-  const hasCorepack = Number.parseInt(node.version) <= LAST_WITH_COREPACK;
-  // `--force` replaces the `yarn` that Node's images have.
-  const corepack = [...(hasCorepack ? [] : ['npm install --global --force corepack']), 'corepack enable'];
-  const { prepare, frozen } = SETUPS[managerOf(folder)](root, corepack);
+  const { prepare, frozen } = SETUPS[managerOf(folder)](root);
   // Under `package-lock=false`, a leftover lock file lacks Lockproof.
   const lockFiles = listLockFiles(join(folder, 'package.json')).filter((path) =>
     readOrEmpty(path).includes('lockproof'),

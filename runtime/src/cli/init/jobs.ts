@@ -5,7 +5,7 @@ import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../paths
 import { findInstallRoot, runningLockproof } from '../project.js';
 import type { TextChange } from './edits.js';
 import { readPipeline, type Pipeline } from './gitlab-pipeline.js';
-import { listInstallCommands } from './job-install.js';
+import { findEnginesOverride, listInstallCommands } from './job-install.js';
 import { findNodeVersion, type NodeVersion } from './job-node.js';
 
 const WORKFLOWS = '.github/workflows';
@@ -50,11 +50,14 @@ export function planJobs(folder: string): TextChange[] {
   const relative = relativePath(folder, root);
   const suffix = relative.replaceAll(/[^\p{L}\p{N}]+/gu, '-') || 'root';
   const node = findNodeVersion(folder, root);
+  const override = node.isNewer ? findEnginesOverride(folder) : '';
   const job = {
     name: listCheckedFolders(root).length > 0 ? `lockproof-${suffix}` : 'lockproof',
     node,
-    install: listInstallCommands(folder, node),
-    check: `${runningLockproof(folder)} check`,
+    install: listInstallCommands(folder).map((command) =>
+      /--global|^corepack/.test(command) ? command : override + command,
+    ),
+    check: `${override}${runningLockproof(folder)} check`,
     folder: relative,
   };
   return [
