@@ -246,6 +246,14 @@ export function isClientPackage(name: string): boolean {
   return library ? DIALECTS[library].own.includes(name) : name === 'redis-py';
 }
 
+/** The exports of node-redis whose client switches between databases by itself. The runtime refuses a lease on it. */
+export const FAILOVER_FACTORIES: readonly string[] = [
+  'createMultiDbClient',
+  'createMultiDbClientPool',
+  'createMultiDbCluster',
+  'createMultiDbSentinel',
+];
+
 /** Heuristic: the classes, codes and messages by which an application recognises an error of a JavaScript client. */
 export const CLIENT_ERRORS: readonly string[] = [
   ...[

@@ -48,6 +48,21 @@ export function mayOverlap(own: string, other: string): boolean {
   );
 }
 
+/**
+ * True if the patterns share a word, and their literal text does not conflict. A hole may hold anything but the lock word that sets a
+ * lock apart from its data, as in `page:*:lock` beside `page:*`.
+ */
+export function mayBeOneKey(own: string, other: string): boolean {
+  if (!wordsOf(other).some((word) => wordsOf(own).includes(word))) return false;
+  if (hasLockWord(own) && !hasLockWord(other)) return false;
+  if (!own.includes('*') || !other.includes('*')) return matchesGlob(own, other) || matchesGlob(other, own);
+  const suffixOf = (pattern: string): string => pattern.slice(pattern.lastIndexOf('*') + 1);
+  return (
+    (own.startsWith(prefixOf(other)) || other.startsWith(prefixOf(own))) &&
+    (own.endsWith(suffixOf(other)) || other.endsWith(suffixOf(own)))
+  );
+}
+
 /** True if KEYS or SCAN with this glob lists the key, and not simply every key. */
 export const isListedBy = (own: string, glob: string): boolean =>
   wordsOf(glob).length > 0 && matchesGlob(glob, own);

@@ -97,6 +97,10 @@ export const REASONS = {
     en: 'a helper is passed on as a value: call it in an arrow function, so that it can be given the token',
     zh: '辅助函数被当作值传递：请改为在箭头函数中调用它，以便传入令牌',
   },
+  failoverClient: {
+    en: 'a failover client can give a lease two holders, so the runtime refuses it: take the lock through a client of one database',
+    zh: '故障转移客户端可能让一份租约有两个持有者，因此运行时会拒绝它：请通过只连接一个数据库的客户端加锁',
+  },
   forcedByHolder: {
     en: 'the holder asks for a forced release, which other callers may need: stop passing that flag',
     zh: '持有者要求强制释放，而其他调用方可能需要强制释放：请不要再传入该标志',

@@ -51,6 +51,8 @@ export interface Mismatch {
   library: string;
   spelling: string;
   effect: Text;
+  /** True if the client sends a plain SET, whose key never expires. */
+  dropsTtl?: boolean;
   /** How to write NX and the TTL for this library; null where that can't be said in one way. */
   right: 'positional' | 'upper' | 'lower' | null;
 }
@@ -85,6 +87,7 @@ export function mismatchOf(filename: string, command: RedisCommand, locks: Locks
     library,
     spelling: EXAMPLES[spelling] ?? 'these options',
     effect,
+    dropsTtl: effect === PLAIN_SET,
     right,
   });
   const carrier = findCarrier(receiver);

@@ -109,15 +109,35 @@ tester.run('no-dialect-mismatch', ruleNamed('no-dialect-mismatch'), {
       name: 'positional on node-redis 5',
       filename: REDIS5,
       code: nodeRedis("await client.set('lock', 't', 'NX', 'PX', 8000);"),
-      output: nodeRedis("await client.set('lock', 't', { NX: true, PX: 8000 });"),
-      errors: [{ messageId: 'otherDialect', line: 3 }],
+      errors: [
+        {
+          messageId: 'otherDialect',
+          line: 3,
+          suggestions: [
+            {
+              messageId: 'otherSpelling',
+              output: nodeRedis("await client.set('lock', 't', { NX: true, PX: 8000 });"),
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'lower case on node-redis 5',
       filename: REDIS5,
       code: nodeRedis("await client.set('lock', 't', { nx: true, ex: 8 });"),
-      output: nodeRedis("await client.set('lock', 't', { NX: true, EX: 8 });"),
-      errors: [{ messageId: 'otherDialect', line: 3 }],
+      errors: [
+        {
+          messageId: 'otherDialect',
+          line: 3,
+          suggestions: [
+            {
+              messageId: 'otherSpelling',
+              output: nodeRedis("await client.set('lock', 't', { NX: true, EX: 8 });"),
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'condition on node-redis 4',
@@ -125,8 +145,18 @@ tester.run('no-dialect-mismatch', ruleNamed('no-dialect-mismatch'), {
       code: nodeRedis(
         "await client.set('lock', 't', { condition: 'NX', expiration: { type: 'PX', value: 8000 } });",
       ),
-      output: nodeRedis("await client.set('lock', 't', { NX: true, PX: 8000 });"),
-      errors: [{ messageId: 'otherDialect', line: 3 }],
+      errors: [
+        {
+          messageId: 'otherDialect',
+          line: 3,
+          suggestions: [
+            {
+              messageId: 'otherSpelling',
+              output: nodeRedis("await client.set('lock', 't', { NX: true, PX: 8000 });"),
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'an object on ioredis',
@@ -137,9 +167,19 @@ tester.run('no-dialect-mismatch', ruleNamed('no-dialect-mismatch'), {
     {
       name: 'upper case on Upstash',
       code: "import { Redis } from '@upstash/redis';\nconst redis = Redis.fromEnv();\nawait redis.set('lock', 't', { NX: true, PX: 8000 });",
-      output:
-        "import { Redis } from '@upstash/redis';\nconst redis = Redis.fromEnv();\nawait redis.set('lock', 't', { nx: true, px: 8000 });",
-      errors: [{ messageId: 'otherDialect', line: 3 }],
+      errors: [
+        {
+          messageId: 'otherDialect',
+          line: 3,
+          suggestions: [
+            {
+              messageId: 'otherSpelling',
+              output:
+                "import { Redis } from '@upstash/redis';\nconst redis = Redis.fromEnv();\nawait redis.set('lock', 't', { nx: true, px: 8000 });",
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'a client that the class makes after it was made itself',
@@ -151,14 +191,24 @@ class Store {
   take(key) { return this.client.set(key, 't', 'NX', 'PX', 8000); }
 }
 export const store = new Store();`,
-      output: `import { createClient } from 'redis';
+      errors: [
+        {
+          messageId: 'otherDialect',
+          line: 5,
+          suggestions: [
+            {
+              messageId: 'otherSpelling',
+              output: `import { createClient } from 'redis';
 class Store {
   constructor() { this.client = null; }
   async connect() { this.client = createClient(); }
   take(key) { return this.client.set(key, 't', { NX: true, PX: 8000 }); }
 }
 export const store = new Store();`,
-      errors: [{ messageId: 'otherDialect', line: 5 }],
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'keys of a script, counted, on node-redis 5',

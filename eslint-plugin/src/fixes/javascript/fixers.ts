@@ -176,7 +176,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   otherScriptKeys: {
     write: atCommand((command, { file }) => {
       const library = foreignScriptCall(file.path, command, file.locks());
-      return library && respellScriptCall(command, library);
+      return library && respellScriptCall(file, command, library);
     }),
   },
   outdatedLock: {

@@ -32,6 +32,7 @@ const CONCERNS: Readonly<Record<UseFact, Row> & Partial<Record<Reason, Row>>> = 
   // Such code may overwrite the value, and then a release that compares it no longer deletes the key.
   notFollowed: { weight: { doubt: 'unknownUse' } },
   notSearched: { weight: { doubt: 'partialSearch' }, ifValueStays: 'harmless' },
+  spellsKey: { weight: { doubt: 'unknownUse' }, ifValueStays: 'harmless' },
   unresolvedCall: { weight: { doubt: 'unresolvedCall' } },
 
   expectsOldValue: { weight: { obstacle: 'otherReleaser' }, ifValueStays: 'harmless' },

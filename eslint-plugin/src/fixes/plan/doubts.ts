@@ -22,6 +22,10 @@ export const PREMISE_DOUBTS = {
     en: 'This exit kept the lock until it expired, and now releases it',
     zh: '从这里退出时锁原本会保留到过期，现在会被释放',
   },
+  expectedError: {
+    en: 'The line below this `@ts-expect-error` changes, so the directive may have to go',
+    zh: '这条 `@ts-expect-error` 的下一行有改动，该指令可能需要删除',
+  },
   flagForCheck: {
     en: 'A flag takes the place of the owner check, so a request that owns the key without a successful acquire no longer releases it',
     zh: '持有者检查被换成一个标志：请求如果拥有该键却没有加锁成功，将不再释放它',
@@ -33,6 +37,10 @@ export const PREMISE_DOUBTS = {
   lookAlike: {
     en: 'The lock now calls your `{{name}}`, which has to compare the token and do all that the old call did',
     zh: '这把锁现在会调用你的 `{{name}}`，它必须比较令牌，并完成原来那次调用所做的一切',
+  },
+  mayBeNoLock: {
+    en: 'Nothing shows that this key is a lock, and a failed comparison now logs it',
+    zh: '没有迹象表明这个键是锁，而比较失败时现在会把它写入日志',
   },
   mayEncode: {
     en: 'An override or a decorator of `{{name}}` may change the value before it is stored',
@@ -66,17 +74,21 @@ export const PREMISE_DOUBTS = {
     en: 'This id comes from the environment, and the lock is neither renewed nor released if it is unset',
     zh: '这个 ID 来自环境变量；如果它未设置，锁既不会续期也不会释放',
   },
-  readsError: {
-    en: "This handler tests the client's error, and now gets one of the runtime",
-    zh: '这里会检查客户端的错误，而它现在收到的是运行时的错误',
-  },
   resetsState: {
     en: 'A leader that has lost its lock now resets state that other code may still need',
     zh: '失去锁的主节点现在会重置状态，而其他代码可能仍需要它',
   },
+  shiftedArgument: {
+    en: 'The token replaces this argument, which may be meant for a later parameter, such as the TTL',
+    zh: '令牌会替换这个实参，而它可能是传给后面某个参数（例如 TTL）的',
+  },
   skipsDuty: {
     en: 'A leader that has lost its lock now clears `{{name}}`, so this code may be skipped or run twice',
     zh: '失去锁的主节点现在会清除 `{{name}}`，这段代码因此可能被跳过或执行两次',
+  },
+  staleKeys: {
+    en: 'This SET has stored keys without a TTL, which now refuse every request until you delete them',
+    zh: '这条 SET 写入过没有 TTL 的键；在你删除它们之前，所有请求都会被拒绝',
   },
   testAliasesClient: {
     en: 'Your tests get another module in place of the client, which has to answer the new commands',

@@ -34,6 +34,7 @@ interface Subjects {
     /** The classes, literals, interfaces and modules that get a copy. */
     readonly gaining: readonly Node[];
   };
+  restoreOptions: { readonly set: Node };
   stepDown: { readonly flag: Node; readonly all: readonly Site[] };
   waitForWork: { readonly work: Node };
   flagForCheck: { readonly at: Node };

@@ -8,7 +8,9 @@ import {
   listOtherImplementations,
   listUnknownTargets,
 } from '../../project/description/premises/dispatch.js';
+import { listExpectedErrors } from '../../project/description/premises/directives.js';
 import { listDuties } from '../../project/description/premises/handlers.js';
+import { listUnnamedReleases } from '../../project/description/premises/lone-release.js';
 import type { Objection } from '../../project/description/premises/objection.js';
 import { listOpenListings, listUsesOfLikeKeys } from '../../project/description/premises/other-keys.js';
 import {
@@ -17,6 +19,7 @@ import {
   listKeepingExits,
   listOtherWriters,
 } from '../../project/description/premises/sections.js';
+import { listStaleKeys } from '../../project/description/premises/stale-keys.js';
 import {
   listAliasesOfClient,
   listReadsByTests,
@@ -105,8 +108,15 @@ const CLIENT = {
     ofTests(doubt('testAliasesClient', (_: unknown, { file }) => listAliasesOfClient(file))),
   ],
 };
-const ERRORS = {
-  'If a handler reads the error, the same client sends the command.': [noted('readsError', 'runtimeErrors')],
+
+const DIRECTIVES = {
+  'No `@ts-expect-error` depends on the old call.': [
+    doubt('expectedError', (subject: Tag, { draft, file }) =>
+      draft.edits
+        .filter(({ tags }) => tags.includes(subject))
+        .flatMap(({ path = file.path, range }) => listExpectedErrors(file.open(path) ?? file, range)),
+    ),
+  ],
 };
 
 const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
@@ -133,6 +143,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
     edit: 'Replace a command by its comparing form, or by the runtime',
     premises: {
       ...CLIENT,
+      ...DIRECTIVES,
       'The operands are what that client accepts, and what it has stored.': [
         noted('idOfInstance', 'ownerAssumed', 'unknownUse'),
         doubt('ownerUnset', ({ acquires }, { draft }) =>
@@ -143,7 +154,6 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
           acquires.flatMap((site) => (lock ? listUsesOfLikeKeys(site, lock, false) : [])),
         ),
       ],
-      ...ERRORS,
     },
   },
   leaseAlone: {
@@ -152,15 +162,15 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
       ...CLIENT,
       'The key is spelled out, and no other code uses it.': [noted('keyNotSpelled', 'keyUsedElsewhere')],
       'The runtime accepts the TTL, and the old value named nobody.': [noted('leaseTtl', 'newValue')],
-      ...ERRORS,
+      'No handler gets the errors of the acquire, and none is left unhandled.': [noted('runtimeErrors')],
     },
   },
   narrow: {
     edit: 'Let a command compare the value on which its check has passed',
     premises: {
       ...CLIENT,
+      ...DIRECTIVES,
       'The holder does not write the value meanwhile.': [noted('holderUpdatesValue')],
-      ...ERRORS,
     },
     narrows: true,
     keepsToken: true,
@@ -180,6 +190,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
           sites.flatMap(({ inner }) => (inner?.helper ? listDecorators(inner.helper.fn) : [])),
         ),
       ],
+      "An argument that the token replaces is the lock's value.": [noted('shiftedArgument')],
       'It has no caller or declaration that the fix leaves alone.': [
         noted('extraArguments', 'newSignature', 'otherRequest', 'testsSignature'),
         ofTests(doubt('testExpectsArguments', ({ sites }) => sites.flatMap(listRecordingStubs))),
@@ -226,7 +237,14 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
   },
   recordLoss: {
     edit: 'React to a loss: log it, return, set a boolean of the fix, or send no DEL',
-    premises: { 'Only the holder reaches it.': [noted('printsWithoutRace', 'releasesTwice')] },
+    premises: {
+      'Only the holder reaches it.': [noted('printsWithoutRace', 'releasesTwice')],
+      "The key that it logs is a lock's.": [
+        doubt('mayBeNoLock', (_, { file, lock }) =>
+          lock && !file.language ? listUnnamedReleases(file, lock) : [],
+        ),
+      ],
+    },
   },
   stepDown: {
     edit: "Record a loss in the leader's own boolean",
@@ -240,6 +258,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
     edit: 'Merge the commands of an acquire into one SET',
     premises: {
       ...CLIENT,
+      ...DIRECTIVES,
       'Its operands and errors stay the same.': [
         noted('behaviour', 'holderStopsRenewing'),
         doubt('ttlMayBeZero', (_, all) => listDoubtfulTtls(all.file, editsOf(all))),
@@ -252,10 +271,21 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
     },
     keepsToken: true,
   },
-  respell: { edit: 'Spell a command as the installed client reads it', premises: CLIENT },
+  respell: {
+    edit: 'Spell a command as the installed client reads it',
+    premises: { ...CLIENT, ...DIRECTIVES },
+  },
+  restoreOptions: {
+    edit: 'Give a SET the NX and the TTL that its client has ignored',
+    premises: {
+      'The old code has left no key behind.': [
+        doubt('staleKeys', ({ set }, { file }) => listStaleKeys(file, set)),
+      ],
+    },
+  },
   correctCall: {
     edit: 'Rename a method that no longer exists, or hash a logged token',
-    premises: { 'The old call throws, or leaks the token.': [] },
+    premises: { 'The old call throws, or leaks the token.': [], ...DIRECTIVES },
     differs: true,
   },
   waitForWork: {

@@ -1,13 +1,14 @@
 /** Follows strings forward, and keeps the places at which they have become a lock's key. */
 import { isWrittenAsRaw } from 'lockproof-engine';
-import { isDistinctive, isPieceOf, isSpellingOf } from 'lockproof-engine/key-patterns';
+import { isDistinctive, isPieceOf, isSpellingOf, wordsOf } from 'lockproof-engine/key-patterns';
 import { calleeName } from '../../semantic/syntax/ast.js';
-import { senderOf } from '../../semantic/syntax/functions.js';
-import { fileOf, spanOf } from '../../semantic/sources.js';
-import { evaluateString, keyPatternsOf } from '../../semantic/strings/evaluate.js';
+import { callersOf } from '../../semantic/resolution/references.js';
+import { asParameter, senderOf } from '../../semantic/syntax/functions.js';
+import { commandAt, fileOf, spanOf } from '../../semantic/sources.js';
+import { evaluateString, keyPatternOf, keyPatternsOf } from '../../semantic/strings/evaluate.js';
 import { traceValue, type Flow } from '../../semantic/flow/trace.js';
 import { bindingOf, isAppendedTo } from '../../semantic/syntax/variables.js';
-import type { Node, Span } from '../../support/types.js';
+import type { FunctionNode, Node, Span } from '../../support/types.js';
 import { isWrapper } from './keys.js';
 import { listPatterns } from './spellings.js';
 
@@ -32,6 +33,39 @@ const endsInRawCommand = ({ node: { parent: call } }: Flow): boolean =>
   call?.type === 'CallExpression' &&
   isWrittenAsRaw(calleeName(call) ?? '') &&
   fileOf(call).facts().commandOf.has(call);
+
+const MAX_LAYERS = 3;
+
+/**
+ * A flow that starts at a prefix, such as the `app:${name}` of `read(name)`, ends at its command without a caller. So it is repeated for
+ * each caller, who completes the key.
+ * @param isComplete true if a command has the whole key without its callers. Those of a general wrapper are wanted even then.
+ */
+export function completeByCallers(
+  ends: readonly Flow[],
+  follows: (built: Flow) => boolean,
+  isComplete: (end: Flow) => boolean,
+): Flow[] {
+  const all = [...ends];
+  const isKnown = ({ node, stack }: Flow): boolean =>
+    all.some((end) => end.node === node && stack.every((call, depth) => end.stack[depth] === call));
+  for (const end of all) {
+    const fn = end.stack.length < MAX_LAYERS && findCompleter(end);
+    if (!fn || (isComplete(end) && !isWrapper(senderOf(end.node), end.node))) continue;
+    for (const call of callersOf(fn).calls) {
+      const outer = { ...end, stack: [...end.stack, call] };
+      if (!isKnown(outer) && follows(outer)) all.push(outer);
+    }
+  }
+  return all;
+}
+
+/** The function whose parameter fills a hole in the key of a command, beside literal text. */
+function findCompleter({ node, stack }: Flow): FunctionNode | null {
+  const parts = node.parent && commandAt(node.parent) ? evaluateString(node, stack) : [];
+  const fn = wordsOf(keyPatternOf(parts)).length > 0 ? senderOf(stack.at(-1) ?? node) : null;
+  return fn && parts.some((part) => 'hole' in part && asParameter(part.node)?.fn === fn) ? fn : null;
+}
 
 /** @param isPassed true if a caller completes the key to this pattern */
 export function traceKey(
@@ -62,7 +96,8 @@ export function traceKey(
     (node.type === 'CallExpression' ? listPatterns(node, stack) : []).find(
       (built) => isDistinctive(built) && isKey(built),
     );
-  const ends = traceValue(starts, follows, endsInRawCommand).map((flow) => {
+  const found = traceValue(starts, follows, endsInRawCommand);
+  const ends = completeByCallers(found, follows, (end) => isKey(patternAt(end))).map((flow) => {
     const own = patternAt(flow);
     const pattern = own === '*' ? (findBuiltKey(flow) ?? patternAt(flow.source)) : own;
     // A constant such as `cabin_no` fits the key `cabin*` by chance, unless a command gets it.

@@ -1,5 +1,5 @@
 /** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
-import { isDistinctive, isListedBy, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
+import { isDistinctive, isListedBy, mayBeOneKey, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
 import { defineScan } from 'lockproof-engine/scans';
 import { stringValue } from '../../semantic/syntax/ast.js';
 import { IMPORTS } from '../../semantic/reach.js';
@@ -17,8 +17,8 @@ import { isConcatenation, traceValue, type Flow } from '../../semantic/flow/trac
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
 import type { Node, Span } from '../../support/types.js';
 import { findClientPrefixes, findOtherReads } from './aliases.js';
-import { addsSuffix, traceKey, type KeyEnds } from './ends.js';
-import { findKeyInData, findScriptsSpelling, findTextReaders } from './mentions.js';
+import { addsSuffix, traceKey, completeByCallers, type KeyEnds } from './ends.js';
+import { findKeyInData, findScriptsSpelling, findTextMentions, findTextReaders } from './mentions.js';
 import { findPieces, stringsIn, stringsWith, withHome, type Pieces } from './pieces.js';
 import { listPatterns, listSpellings, listUnseenCallers } from './spellings.js';
 import { matchesGlob } from '../../support/regexp.js';
@@ -37,6 +37,8 @@ export interface KeyFlow {
   readonly wider: () => readonly Flow[];
   /** The readers in files that data flow does not cover. */
   readonly textReaders: () => readonly Span[];
+  /** The other places in such files that spell the key. */
+  readonly textMentions: () => readonly Span[];
 }
 
 /**
@@ -81,6 +83,8 @@ export function followKey(
     }),
     wider: () => distinctive.flatMap((own) => traceWiderKeys(from, own)),
     textReaders: () => written.flatMap((own) => findTextReaders(file, own)),
+    textMentions: () =>
+      isScript(file.path) ? distinctive.flatMap((own) => findTextMentions(file, own)) : [],
   };
 }
 
@@ -125,20 +129,30 @@ const findScans = defineQuery('scans', (model, from: string, own: string, name: 
     .filter((path) => model.workspace.index.read(path, GLOBS).some((glob) => matchesGlob(glob, own))),
 );
 
-const findWiderFiles = defineQuery('wider files', (model, from: string, own: string, word: string) =>
-  findScriptsSpelling(model, from, word, ({ pattern, isGlob: hasStar }) =>
-    hasStar
-      ? isListedBy(own, pattern)
-      : isDistinctive(pattern) && (mayOverlap(own, pattern) || isStemOf(own, pattern)),
-  ),
+/** How much a hole may hold. One segment makes another pattern a use of the key. With anything in it, that is only possible. */
+const FITS = {
+  segment: mayOverlap,
+  anything: (own: string, other: string) => mayOverlap(own, other) || mayBeOneKey(own, other),
+};
+
+type Holes = keyof typeof FITS;
+
+const findWiderFiles = defineQuery(
+  'wider files',
+  (model, from: string, own: string, word: string, holes: Holes) =>
+    findScriptsSpelling(model, from, word, ({ pattern, isGlob: hasStar }) =>
+      hasStar
+        ? isListedBy(own, pattern)
+        : isDistinctive(pattern) && (FITS[holes](own, pattern) || isStemOf(own, pattern)),
+    ),
 );
 
 /** The places that consume a key or glob which may be one of this pattern. */
-export function traceWiderKeys(from: Node, own: string): Flow[] {
+export function traceWiderKeys(from: Node, own: string, holes: Holes = 'segment'): Flow[] {
   const file = fileOf(from);
   const [model, words] = [modelOf(file), wordsOf(own)];
   const paths = [
-    ...words.flatMap((word) => withHome(from, findWiderFiles(model, file.path, own, word))),
+    ...words.flatMap((word) => withHome(from, findWiderFiles(model, file.path, own, word, holes))),
     ...['keys', 'scan', 'scanStream', 'scanIterator'].flatMap((name) =>
       limitSearch([file.path, ...findScans(model, file.path, own, name)]),
     ),
@@ -150,20 +164,22 @@ export function traceWiderKeys(from: Node, own: string): Flow[] {
   const starts = new Set(
     [...spelt.map(({ node }) => node), ...listCompletions(stems, own)]
       .map(outermostString)
-      .filter((node) => isWider(node, own)),
+      .filter((node) => isWider(node, own, holes)),
   );
   // A generic wrapper may put a prefix in front.
   const flows = traceValue([...starts], (built) => built.stack.length > 0 || starts.has(built.node));
-  return flows.filter((flow) => !isBuiltForOtherKeys(flow, own));
+  const fits = ({ node, stack }: Flow): boolean =>
+    FITS[holes](own, keyPatternOf(evaluateString(node, stack)));
+  return completeByCallers(flows, fits, () => true).filter((flow) => !isBuiltForOtherKeys(flow, own, holes));
 }
 
 /** One function may build the lock's key and those of a cache. Its result reaches both, but each call has its own arguments. */
-function isBuiltForOtherKeys({ node, stack, source }: Flow, own: string): boolean {
+function isBuiltForOtherKeys({ node, stack, source }: Flow, own: string, holes: Holes): boolean {
   const builds = (part: Part): boolean => part.node === source.node || part.node.parent === source.node;
   return (
     !isGlob(source.node) &&
     evaluateString(node, stack).some(builds) &&
-    !listPatterns(node, stack).some((one) => mayOverlap(own, one) || isStemOf(own, one) || one.endsWith(own))
+    !listPatterns(node, stack).some((one) => FITS[holes](own, one) || isStemOf(own, one) || one.endsWith(own))
   );
 }
 
@@ -185,8 +201,9 @@ const isGlob = (node: Node): boolean =>
   );
 
 /** Each further test reads more files: the node's own, its imports, then its callers. */
-function isWider(node: Node, own: string): boolean {
-  const fits = isGlob(node) ? isListedBy : mayOverlap;
+function isWider(node: Node, own: string, holes: Holes): boolean {
+  const fits = isGlob(node) ? isListedBy : FITS[holes];
+  // A constant is a key of the pattern only if a hole may hold anything.
   if (fits === mayOverlap && !isConcatenation(node)) return false;
   const local = keyPatternOf(evaluateString(node, [], IMPORTS));
   return (

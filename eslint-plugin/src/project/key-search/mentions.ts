@@ -191,21 +191,47 @@ export const findTextReaders = (file: SourceFile, pattern: string): Span[] => [
       return mentions.filter(isRead).flatMap(({ offset }) => pointAt(path, offset));
     }),
   ),
-  ...findForeignReaders(modelOf(file), file.path, pattern),
+  ...findForeignMentions(modelOf(file), file.path, pattern).filter(({ sendsGet }) => sendsGet),
 ];
 
-/** Programs in languages that are not analysed, such as PHP or shell, which spell the key and send a GET. It may be unquoted. */
-const findForeignReaders = defineQuery(
-  'foreign readers',
-  ({ workspace }, from: string, pattern: string): Span[] => {
+/** The files in other languages that spell the key. Such code may compare its value in a script, or through a library. */
+export const findTextMentions = (file: SourceFile, pattern: string): Span[] => [
+  ...findForeignMentions(modelOf(file), file.path, pattern),
+  ...wordsOf(pattern)
+    .slice(0, 1)
+    .flatMap((word) =>
+      listTextFiles(file, word).flatMap((path) =>
+        listMentions(file.project.textOf(path) ?? '', word)
+          .filter((mention) => !mention.isGlob && covers(pattern, mention.pattern))
+          .flatMap(({ offset }) => pointAt(path, offset)),
+      ),
+    ),
+];
+
+const DELETE = /\b(?:del|delete|unlink)\W{1,3}(?:[f$]['"])?$/i;
+
+/** True for the key of `redis-cli del job:lock` and of `redis.delete(f"job:{id}")`, which work whatever the value is. */
+export function isOperandOfDelete({ project }: SourceFile, { path, range: [offset] }: Span): boolean {
+  const text = project.textOf(path) ?? '';
+  return DELETE.test(text.slice(lineStartOf(text, offset), offset));
+}
+
+/** Programs in languages that are not analysed, such as PHP or shell, which spell the key. It may be unquoted. */
+const findForeignMentions = defineQuery(
+  'foreign mentions',
+  ({ workspace }, from: string, pattern: string): (Span & { readonly sendsGet: boolean })[] => {
     const parts = pattern.split('*').filter(isDistinctive);
     if (parts.length === 0) return [];
-    const spelling = new RegExp(`(?<![\\w:])${parts.map(escapeRegExp).join('.*')}`);
-    return workspace.listForeignSources(from).flatMap((path) => {
-      const text = workspace.store.readText(path) ?? '';
-      const offset = text.search(spelling);
-      return offset >= 0 && /get/i.test(text) && !workspace.isTest(path) ? pointAt(path, offset) : [];
-    });
+    const spelling = new RegExp(`(?<![\\w:])${parts.map(escapeRegExp).join('.*')}`, 'g');
+    return workspace
+      .listForeignSources(from)
+      .filter((path) => !workspace.isTest(path))
+      .flatMap((path) => {
+        const text = workspace.store.readText(path) ?? '';
+        return [...text.matchAll(spelling)]
+          .flatMap(({ index }) => pointAt(path, index))
+          .map((at) => ({ ...at, sendsGet: /get/i.test(text) }));
+      });
   },
 );
 
@@ -239,18 +265,3 @@ export const findGetsOfName = (file: SourceFile, name: string): Span[] =>
       isInGet(text, index) ? pointAt(path, index) : [],
     );
   });
-
-const SENDS_SCAN = matching(
-  /(?<!Object|Reflect)(?:\.|->)(?:keys\(\s*[^\s)]|scan\w*\(|dbsize\()|['"](?:KEYS|SCAN|DBSIZE)['"]|redis-cli.*(?:keys|scan|dbsize)/i,
-);
-
-const askListsKeys = defineQuery('lists keys', ({ workspace }, from: string): boolean => {
-  const words = 'keys Keys KEYS scan Scan SCAN scanStream scanIterator dbsize dbSize DBSIZE'.split(' ');
-  return (
-    words.some((word) => workspace.search(from, [word], SENDS_SCAN).length > 0) ||
-    workspace.listForeignSources(from).some((path) => workspace.index.passes(path, SENDS_SCAN))
-  );
-});
-
-/** True if any code lists or counts the keys in Redis, and so would see a new one. */
-export const listsKeys = (file: SourceFile): boolean => askListsKeys(modelOf(file), file.path);

@@ -179,7 +179,14 @@ export type Role =
 
 /** What a use means for a fix: its role, or something more exact. */
 export type UseFact =
-  Role | 'expectsOldValue' | 'handsValueOn' | 'logsValue' | 'notFollowed' | 'notSearched' | 'unresolvedCall';
+  | Role
+  | 'expectsOldValue'
+  | 'handsValueOn'
+  | 'logsValue'
+  | 'notFollowed'
+  | 'notSearched'
+  | 'spellsKey'
+  | 'unresolvedCall';
 
 export interface LockUse extends Span {
   readonly role: Role;

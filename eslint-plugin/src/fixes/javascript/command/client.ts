@@ -9,9 +9,9 @@ import {
   returnsPromises,
   type ClientLibrary,
 } from 'lockproof-engine/clients';
-import { commandSpec } from 'lockproof-engine/commands';
 import { contains, endsWithThrow, propertyName } from 'lockproof-engine/syntax';
 import { scriptDialectOf } from '../../../locks/dialects.js';
+import { mayBeBatch } from '../../../project/description/premises/client.js';
 import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
@@ -22,11 +22,9 @@ import {
   functionOf,
   isOptionalChain,
   rootOf,
-  stringValue,
   unwrap,
   wrapped,
 } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { clientOf, clientsOf, hasWrongType, libraryOf } from '../../../semantic/redis/clients.js';
 import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { skipsKeyPrefix } from '../../../semantic/redis/key-prefix.js';
@@ -55,6 +53,7 @@ import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
 import { operandText } from '../text/edits.js';
 import { namesSameAt } from '../text/names.js';
 import { isOfOtherClient, listCustomSettings } from './custom-client.js';
+import { isOpaqueProxy } from './proxy.js';
 import { listOtherTargets } from '../wrapper/implementations.js';
 import { listDeclaredTypes } from '../wrapper/family.js';
 
@@ -98,7 +97,8 @@ export function assertSentAlone(
   allowsSpread: boolean,
 ): void {
   if (isOnPlatformWithoutScripts(receiver ?? call)) decline('noScripts', call);
-  if (queued || (receiver && followsMulti(call, receiver))) decline('inPipeline', call);
+  if (queued || (receiver && (followsMulti(call, receiver) || mayBeBatch(receiver))))
+    decline('inPipeline', call);
   const spreadsKnownOptions = op === 'set' && !options.hidden && options.nx;
   if (keys.length !== 1 || (!allowsSpread && !spreadsKnownOptions && hasSpread(call)))
     decline('severalKeys', call);
@@ -194,7 +194,7 @@ export function traceClient(receiver: Node, call: CallExpression, isNodeStyle = 
   // A client that gets its commands as words may be hand-written, whatever else is installed.
   if (!traced && isWrittenAsRaw(calleeName(call) ?? '')) decline('otherClient', call);
   if (!library && storesObjects(receiver)) decline('otherClient', call);
-  return isKnown && !valuesOf(receiver).some(isProxy)
+  return isKnown && !valuesOf(receiver).some(isOpaqueProxy)
     ? { library, certainty: traced ? 'traced' : 'inferred', doubts: [] }
     : { library, certainty: 'guessed', doubts: [caveatAt('unknownClient', call)] };
 }
@@ -257,17 +257,6 @@ const followsMulti = (command: CallExpression, receiver: Node): boolean =>
       replyNode(call).parent?.type === 'ExpressionStatement' &&
       textOf(calledOn(call) ?? call) === textOf(unwrap(receiver)),
   );
-
-/** A proxy may forward only some commands. One that indexes an object by the requested name, and singles out none, forwards them all. */
-const isProxy = ({ node }: Definition): boolean =>
-  node?.type === 'NewExpression' &&
-  qualifiedNameOf(node.callee) === 'Proxy' &&
-  (!nodesIn(node).some(forwardsByName) ||
-    nodesIn(node).some((one) => commandSpec(stringValue(one)?.toLowerCase() ?? '')));
-
-const forwardsByName = (node: Node): boolean =>
-  node.type === 'MemberExpression' &&
-  (node.computed ? unwrap(node.property).type === 'Identifier' : qualifiedNameOf(node) === 'Reflect.get');
 
 /** A module that cannot be read, or a foreign package, may export a wrapper. */
 function isUnresolvedImport(receiver: Node): boolean {

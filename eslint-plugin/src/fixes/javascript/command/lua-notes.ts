@@ -21,7 +21,6 @@ export const LUA_NOTES = {
     "lockproof is not among this package's `dependencies`",
     '这个包的 `dependencies` 中没有 lockproof',
   ),
-  luaForError: because("a handler tests the client's own error", '错误处理代码会检查客户端自己的错误'),
   luaForKey: because('the key may not be a string', '这个键可能不是字符串'),
   luaForNewValue: because(
     'the command also writes the key, which a renewal of lockproof never does',
@@ -43,10 +42,6 @@ export const LUA_NOTES = {
   luaForRecord: because(
     'only the client can serialise the value that is compared',
     '只有客户端能序列化要比较的值',
-  ),
-  luaForRejection: because(
-    'lockproof rejects when Redis stalls, and nothing here would handle that',
-    ' Redis 无响应时 lockproof 会抛出错误，而这里没有代码处理它',
   ),
 } satisfies Texts<string>;
 

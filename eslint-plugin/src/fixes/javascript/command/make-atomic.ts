@@ -27,16 +27,17 @@ interface Plan {
   readonly caveats: Caveat[];
   readonly signatures: readonly Span[];
   readonly removed: readonly Node[];
+  readonly changesValue: boolean;
 }
 
 /** Adds the form's doubts to the plan. @throws {Obstacle} if the command has no form */
 export function makeAtomic(
-  { names, caveats, signatures, removed }: Plan,
+  { names, caveats, signatures, removed, changesValue }: Plan,
   use: JavaScriptUse,
   token: TokenRef,
   context: LockContext,
 ): TaggedEdit[] {
-  const form = matchLikeOthers(use, token, { ...context, signatures });
+  const form = matchLikeOthers(use, token, { ...context, signatures, changesValue });
   publishStage('match', () => ({ use, form }));
   caveats.push(...form.doubts);
   const target = { names, use, token, removed };

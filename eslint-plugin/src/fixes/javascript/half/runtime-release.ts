@@ -5,7 +5,6 @@
  */
 import { outlineScript } from 'lockproof-engine/lua';
 import type { FileLock } from '../../../locks/index.js';
-import { mayBeUnset } from '../../../project/description/premises/values.js';
 import { isAcquire, type Site } from '../../../project/description/sites/index.js';
 import { searchSites } from '../../../project/description/sites/origins.js';
 import { listPrecautions } from '../../../project/description/sites/precautions.js';
@@ -68,5 +67,5 @@ function findComparedToken({ call, command, value }: JavaScriptUse): Node | null
     command.args.length === 1 &&
     !!outlineScript(scriptTextOf(command))?.isCompareAndDelete &&
     isDropped(call);
-  return isPlain && value && !mayHaveType(value, 'bytes', 'object') && !mayBeUnset(value) ? value : null;
+  return isPlain && value && !mayHaveType(value, 'object') ? value : null;
 }

@@ -16,6 +16,7 @@ import { decline, Obstacle, tag, type Draft, type DraftEdit } from '../../plan/d
 import { matchHeldFlag } from '../command/match/held.js';
 import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.js';
 import { existingRef } from '../command/token-ref.js';
+import { mayBeBatch } from '../../../project/description/premises/client.js';
 import { listTriesAround } from '../../../project/description/errors.js';
 import { writeHeldFlag } from '../command/write/held.js';
 import { checkReply, writeIsFailure, writeLossWarning, writeWorkFailure } from '../command/write/loss.js';
@@ -38,6 +39,7 @@ export function warnWhenLost(
   { call, command, keyNode }: Pick<LockCall, 'call' | 'command' | 'keyNode'>,
   acquire: LockCall | null,
 ): Draft {
+  if (command?.receiver && mayBeBatch(command.receiver)) decline('inPipeline', call);
   const names = new Names();
   const needed = acquire && matchHeldFlag(acquire.call, call);
   const flag = needed && writeHeldFlag(needed, names);

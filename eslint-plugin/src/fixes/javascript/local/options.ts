@@ -12,7 +12,7 @@ import { fileOf, textOf } from '../../../semantic/sources.js';
 import { evaluateKey } from '../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { decline, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../plan/draft.js';
 import { assertDeclaredAsProvided } from '../command/client.js';
 import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
 
@@ -53,10 +53,12 @@ export function replaceArguments(call: CallExpression, from: number, code: strin
 
 export function respellOptions(
   { call, receiver, options: { ttl, get, xx, hidden } }: RedisCommand,
-  { right }: Mismatch,
+  { right, dropsTtl }: Mismatch,
 ): Draft | null {
   assertDeclaredAsProvided(receiver);
   if (!right || !ttl || ttl.unit === 'unix' || get || xx) return null;
+  const kinds: Tag[] = [{ kind: 'respell' }];
+  if (dropsTtl) kinds.push({ kind: 'restoreOptions', set: call });
   const [, , object] = call.arguments;
   const keys =
     object?.type === 'ObjectExpression' && right !== 'positional' && !needsNumber(right, ttl.node)
@@ -67,7 +69,7 @@ export function respellOptions(
     return {
       title: 'otherSpelling',
       edits: tag(
-        'respell',
+        kinds,
         keys.map((key) =>
           replace(key, right === 'upper' ? textOf(key).toUpperCase() : textOf(key).toLowerCase()),
         ),
@@ -75,7 +77,7 @@ export function respellOptions(
     };
   if (hidden) return null;
   const options = writeLockOptions(call, right, ttl.unit, ttl.node);
-  return { title: 'otherSpelling', edits: tag('respell', [replaceArguments(call, 2, options)]) };
+  return { title: 'otherSpelling', edits: tag(kinds, [replaceArguments(call, 2, options)]) };
 }
 
 export const passKeysAsArray = ({ call }: RedisCommand): Draft => ({

@@ -12,19 +12,24 @@ import { recordOf } from '../../../project/key-search/index.js';
 import { startsWithCount, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { textOf } from '../../../semantic/sources.js';
+import { listSetsWithoutTtl } from '../../../project/description/premises/stale-keys.js';
 import { unwrap } from '../../../semantic/syntax/ast.js';
 import { listProperties } from '../../../semantic/syntax/inputs.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isScript } from '../../../workspace/languages.js';
-import { decline, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../plan/draft.js';
 import { assertDeclaredAsProvided } from '../command/client.js';
 import { replace } from '../text/edits.js';
 import { replaceArguments } from './options.js';
 
 type Operands = Readonly<Record<'args' | 'keys', readonly Node[]>>;
 
-export function respellScriptCall(command: RedisCommand, library: ClientLibrary): Draft | null {
+export function respellScriptCall(
+  file: OpenFile,
+  command: RedisCommand,
+  library: ClientLibrary,
+): Draft | null {
   const { call, receiver } = command;
   assertDeclaredAsProvided(receiver);
   const { keys, args } = readOperands(command) ?? decline('scriptDialect', call);
@@ -36,9 +41,14 @@ export function respellScriptCall(command: RedisCommand, library: ClientLibrary)
   };
   const code = SCRIPT_CALLS[library]?.(keys.map(write), args.map(write));
   if (!code) return null;
+  // Once the release is right, the fix of such a SET would no longer see that its keys have stayed.
+  const kinds = listSetsWithoutTtl(file, call).map((set): Tag => ({ kind: 'restoreOptions', set }));
   return {
     title: 'otherSpelling',
-    edits: tag('respell', [...renameEvalSha(call, library), replaceArguments(call, 1, code)]),
+    edits: tag(
+      [{ kind: 'respell' }, ...kinds],
+      [...renameEvalSha(call, library), replaceArguments(call, 1, code)],
+    ),
   };
 }
 

@@ -197,8 +197,13 @@ function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisError
   const isText =
     (move.widenings.length > 0 && isTypeScript(use.call)) ||
     [...owners.values()].every(({ value }) => hasType(value, 'string'));
-  // The client has turned a number or an ObjectId into text, and the script gets the same.
-  const token = stringRef(isText ? name : `String(${name})`);
+  // The client turns an ObjectId or a missing id into the same text as it did for the SET. `String()` would make `undefined` a word.
+  const isLeftToClient =
+    !isTypeScript(use.call) &&
+    lock.all.filter(isAcquire).every(({ use: { value } }) => value && !mayHaveType(value, 'string'));
+  const token = isLeftToClient
+    ? { ...stringRef(name), isString: isText }
+    : stringRef(isText ? name : `String(${name})`);
   const takesFreeKey = !!use.command.value && !use.command.options.xx;
   const edits = makeAtomic(plan, use, token, {
     all: lock.all,

@@ -1,6 +1,7 @@
 /** The renewal fix: a second pass over a lock that has its token. It renews the lease during the work, and checks it before the first write. */
 import { contains } from 'lockproof-engine/syntax';
 import { describeSection, listUnreportedSections, type WorkSection } from '../../../locks/work/index.js';
+import { findFailoverClient } from '../../../project/description/premises/client.js';
 import type { OpenFile } from '../../../project/interfaces.js';
 import { mayImportRuntime } from '../../manifest.js';
 import {
@@ -74,6 +75,8 @@ function assertRenewable(section: WorkSection): void {
   const { key, acquire, strayRelease, outliner } = section;
   const { library } = key.keyState.acquire;
   if (library && library !== 'lockproof') decline('libraryLock', acquire);
+  const failover = findFailoverClient(acquire);
+  if (failover) decline('failoverClient', failover);
   const detached = strayRelease ?? outliner.handoff;
   if (detached) decline('releaseInCallback', detached);
   const nested = findNestedWait(section);

@@ -4,7 +4,6 @@ import { hasPairedCaller, isAcquire, isPaired } from '../../../project/descripti
 import { isValueOfInstance } from '../../../project/description/sites/instance.js';
 import { handedOutClass, perAcquisitionClass } from '../../../project/description/sites/own-object.js';
 import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
-import { listsKeys } from '../../../project/key-search/mentions.js';
 import { isErrorHandled } from '../../../semantic/syntax/functions.js';
 import { findOptionalToken, findTokenBranch } from '../../../semantic/redis/optional-token.js';
 import { commandAt, fileOf, spanOf } from '../../../semantic/sources.js';
@@ -109,7 +108,7 @@ function mayAddToken({ sites, reported }: SelectedLock): boolean {
   return sites.some(({ use }) => use.tokenCheck) ? decline('optionalToken', reported) : false;
 }
 
-/** A lease keeps its client, is acquired by a script, has errors of its own and writes a waiting queue. Code that would notice keeps the user's SET. */
+/** A lease keeps its client, is acquired by a script, and has errors of its own. Code that would notice keeps the user's SET. */
 function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
   const section = mayImportRuntime(fileOf(reported)) ? matchInlineLock(sites) : null;
   if (
@@ -120,8 +119,7 @@ function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
     findTestOfError(section.acquire.call) ||
     mayBeReplaced(section.acquire.command.receiver ?? reported) ||
     mayReplaceClient([section.acquire.call, section.release.call]) ||
-    all.some((site) => !isPaired(site) && mayBeShutdownHook(site)) ||
-    listsKeys(fileOf(reported))
+    all.some((site) => !isPaired(site) && mayBeShutdownHook(site))
   )
     return null;
   // The runtime's acquire rejects when Redis stalls, where the SET would have waited.

@@ -1,6 +1,7 @@
 /** Swaps the runtime in for a lock that consists of an acquire, its test, and `try { … } finally { release }`. */
 import { contains } from 'lockproof-engine/syntax';
-import { suitsRuntime } from '../../../project/description/uses/key-operands.js';
+import { findFailoverClient } from '../../../project/description/premises/client.js';
+import { listExpectedErrors } from '../../../project/description/premises/directives.js';
 import type { Site } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { deletesAmongOtherWork } from '../../../project/description/uses/roles.js';
@@ -8,9 +9,10 @@ import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { isDropped, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings/evaluate.js';
+import { hasType } from '../../../semantic/types/infer.js';
 import { bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { tag, type DraftEdit } from '../../plan/draft.js';
@@ -83,11 +85,12 @@ export function matchInlineLock(sites: readonly Site[]): InlineLock | null {
     : null;
 }
 
-/** True for a SET NX that the runtime's acquire can replace without losing an effect, an option or a comment. */
+/** True for a SET NX that the runtime's acquire can replace without losing an effect, an option, a comment or a type error that is expected. */
 export function isPlainAcquire({ command: { options }, call, key, value }: JavaScriptUse): boolean {
   const hasPlainOptions = options.nx && !options.get && !options.hidden;
   const isPlainCall = !isOptionalChain(call) && sourceOf(call).getCommentsInside(call).length === 0;
-  return hasPlainOptions && isPlainCall && suitsRuntime(key) && !!value && isPure(value);
+  if (listExpectedErrors(fileOf(call), call.range).length > 0 || findFailoverClient(call)) return false;
+  return hasPlainOptions && isPlainCall && hasType(key, 'string', 'number') && !!value && isPure(value);
 }
 
 /** True if the old value has no reader but the two commands, so that the lease's own token can take its place. */

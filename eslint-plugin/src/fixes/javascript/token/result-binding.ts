@@ -1,8 +1,16 @@
 /** Rewrites the code around an acquire whose result changes from a yes or no to a token or lease. */
 import { contains } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/redis/commands.js';
-import { holderOf, isCondition, outcomeAt, widenTest, type Test } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
+import {
+  holderOf,
+  isCondition,
+  outcomeAt,
+  readsOfReply,
+  widenTest,
+  type Test,
+} from '../../../semantic/flow/reply-uses.js';
+import { commandAt, isTypeScript, sourceOf } from '../../../semantic/sources.js';
+import { wrapped } from '../../../semantic/syntax/ast.js';
 import { statementStartingWith } from '../../../semantic/syntax/statements.js';
 import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, Variable } from '../../../support/types.js';
@@ -28,6 +36,8 @@ export function bindResult(plan: TokenPlan, { call, readers, wanted, writeNext }
   const scope = statement?.parent;
   if (!statement || !scope || !readers.every((reader) => contains(scope, reader)))
     decline('noCommonScope', call);
+  const read = commandAt(call) && test.node === wrapped(reply) && readsOfReply(call).find(isUsedAsValue);
+  if (read) decline('replyPassedOn', read);
   const name =
     variable && wanted.includes(variable.name) ? variable.name : plan.names.declare(scope, ...wanted);
   const next = writeNext?.(name) ?? [];
@@ -40,6 +50,16 @@ export function bindResult(plan: TokenPlan, { call, readers, wanted, writeNext }
       : hoist(reply, statement, name, next);
   plan.edits.push(...tag('support', edits));
   return name;
+}
+
+/** True unless a command's reply is only tested. A lease has no `'OK'` to put in its place. */
+function isUsedAsValue(read: Node): boolean {
+  const { node } = widenTest(read);
+  return (
+    node === wrapped(read) &&
+    !isCondition(node) &&
+    widenToLogical(node).parent?.type !== 'ExpressionStatement'
+  );
 }
 
 /** The same truth value as `test` had, as a boolean unless only its truthiness matters. */

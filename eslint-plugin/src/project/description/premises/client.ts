@@ -1,7 +1,11 @@
-/** Whether two evaluations of one expression yield the same client. */
+/** Whether an expression always yields the client that it seems to. */
+import { FAILOVER_FACTORIES } from 'lockproof-engine/clients';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
+import { memoize } from '../../../semantic/memoize.js';
+import { batchOf } from '../../../semantic/redis/commands.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { referencesTo } from '../../../semantic/resolution/references.js';
+import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
+import { resolve } from '../../../semantic/resolution/values.js';
 import { nodesByName, nodesOfType, searchPrograms, trySearch } from '../../../semantic/sources.js';
 import {
   functionOf,
@@ -11,10 +15,32 @@ import {
   unwrap,
   wrapped,
 } from '../../../semantic/syntax/ast.js';
+import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
 import { bindingOf, isReassigned, readsOfName } from '../../../semantic/syntax/variables.js';
 import { escapeRegExp } from '../../../support/regexp.js';
 import type { Node } from '../../../support/types.js';
 import { matching } from '../../../workspace/text-facts.js';
+
+/** True if a pipeline or a transaction may take the client's place, as in `unlock(redis.multi(), key)` and `(batch ?? redis).del(key)`. */
+export const mayBeBatch: (client: Node) => boolean = memoize(
+  (client: Node) => listSources(resolve(client)).some((source) => batchOf(source) ?? mayBeBatch(source)),
+  false,
+);
+
+/** The branches of a choice, or what callers pass for a parameter. */
+function listSources(node: Node): Node[] {
+  if (node.type === 'LogicalExpression') return [node.left, node.right];
+  if (node.type === 'ConditionalExpression') return [node.consequent, node.alternate];
+  const input = inputOf(node);
+  const given = input ? callersOf(input.fn).calls.map((call) => argumentFor(input, call)) : [];
+  return given.filter((argument) => typeof argument !== 'string');
+}
+
+/** Where the project makes a failover client. A container or a parameter may hand it to any command. */
+export const findFailoverClient = (from: Node): Node | undefined =>
+  FAILOVER_FACTORIES.flatMap((name) =>
+    searchPrograms(from, name).flatMap((program) => nodesByName(program).get(name) ?? []),
+  )[0];
 
 /** False only for a chain of names that are set once. A call or a getter may yield a new client after a reconnection. */
 export function mayBeReplaced(client: Node): boolean {

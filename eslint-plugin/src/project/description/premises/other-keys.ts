@@ -5,7 +5,7 @@
 import type { FileLock } from '../../../locks/index.js';
 import { compareKeys } from 'lockproof-engine';
 import { propertyName } from 'lockproof-engine/syntax';
-import { isDistinctive } from 'lockproof-engine/key-patterns';
+import { isDistinctive, mayBeOneKey } from 'lockproof-engine/key-patterns';
 import { isConcatenation, traceValue, type Flow } from '../../../semantic/flow/trace.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { libraryOf } from '../../../semantic/redis/clients.js';
@@ -26,16 +26,6 @@ import { refineRole } from '../uses/roles.js';
 import { describeListing, LISTS_KEYS, readSink } from '../uses/sinks.js';
 import type { Objection } from './objection.js';
 
-/** The search lets one hole have up to this many further segments. */
-const FURTHER_SEGMENTS = [1, 2, 3];
-
-const withLongerHoles = (pattern: string): string[] => [
-  pattern,
-  ...[...pattern.matchAll(/\*/g)].flatMap(({ index }) =>
-    FURTHER_SEGMENTS.map((count) => pattern.slice(0, index) + '*:'.repeat(count) + pattern.slice(index)),
-  ),
-];
-
 /** @param changesValue true adds the commands that depend on the value to those that overwrite it */
 export function listUsesOfLikeKeys(acquire: Site, lock: FileLock, changesValue: boolean): Objection[] {
   const [key, wrappers] = wholeKeyOf(acquire.use);
@@ -49,10 +39,12 @@ export function listUsesOfLikeKeys(acquire: Site, lock: FileLock, changesValue: 
     .filter((own) => /\p{L}/u.test(own))
     .flatMap((own) => {
       // The search for the key itself has found the uses that spell it alike.
-      const isLike = (pattern: string): boolean =>
-        compareKeys({ pattern: own }, { pattern }).value === 'unknown';
+      const isLike = (pattern: string): boolean => {
+        const { value } = compareKeys({ pattern: own }, { pattern });
+        return value === 'unknown' || (value === 'different' && mayBeOneKey(own, pattern));
+      };
       const listed = traceListedPieces(acquire.call, own);
-      const wider = withLongerHoles(own).flatMap((longer) => traceWiderKeys(acquire.call, longer));
+      const wider = traceWiderKeys(acquire.call, own, 'anything');
       return [...wider, ...listed].flatMap((flow): JavaScriptUse | Objection | [] => {
         const use = readSink({ ...flow, isDistinctive: true }, lock, []);
         if (!use) return [];

@@ -75,7 +75,7 @@ export const listEncoders = (acquire: Site): Objection[] =>
   ]);
 
 /** True for an owner that may come straight from an unset variable of the environment. A client stores `''` for it, or refuses it. */
-export function mayBeUnset(value: Node): boolean {
+function mayBeUnset(value: Node): boolean {
   const [only, another] = evaluateString(value);
   const sources = [value, resolve(value), ...(only && !another ? [only.node] : [])];
   return sources.some(isVariableOfEnvironment) && !isPresenceAt(value, textOf(value), true);

@@ -12,6 +12,7 @@ import type { Flow } from '../../../semantic/flow/trace.js';
 import { lazy } from '../../../support/once.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { traceWiderKeys, type KeyFlow } from '../../key-search/flow.js';
+import { isOperandOfDelete } from '../../key-search/mentions.js';
 import { listPatterns } from '../../key-search/spellings.js';
 import { recordOf, type LockRecord } from '../../key-search/index.js';
 import { isWrapper, listKeys } from '../../key-search/keys.js';
@@ -172,6 +173,10 @@ export function describeFlow(
           : [],
       ),
       ...flow.textReaders().map((read) => asUse('readValue', read)),
+      ...flow
+        .textMentions()
+        .filter(({ path }) => seen.every((use) => use.path !== path))
+        .map((mention) => asUse(isOperandOfDelete(file, mention) ? 'forceRelease' : 'spellsKey', mention)),
       ...[
         ...byValue.map(({ call, isEvident }) => asUse(isEvident ? 'readValue' : 'notFollowed', spanOf(call))),
         ...findValueUsersAmong([...flow.wider(), ...uses.flatMap((use) => tracePrefixed(use, calls))], lock),

@@ -1,23 +1,24 @@
 /** Matches a release or renewal of one key that returns a promise: who sends it, where it goes, and what a lost lease does. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { isErrorTested } from '../../../../project/description/errors.js';
 import { isPaired, type Site } from '../../../../project/description/sites/index.js';
+import { isOnlyCleanUp } from '../../../../project/description/sites/reliance.js';
 import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
 import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
 import type { Guard } from '../../../../project/description/uses/guard.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { isErrorHandled, isInvocation } from '../../../../semantic/syntax/functions.js';
+import { isInvocation } from '../../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
-import { closureOf } from '../../../../support/groups.js';
+import { hasType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, Node, Span } from '../../../../support/types.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { stringLiteral } from '../../text/edits.js';
 import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
 import type { LuaNote } from '../lua-notes.js';
+import { storesText } from '../plain-operands.js';
 import { stringRef, unquotedTextOf, type TokenRef } from '../token-ref.js';
 import {
   isReachedIfRefused,
@@ -41,8 +42,10 @@ import { gainsResult, type WrapperCopy } from '../../wrapper/copy.js';
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */
   readonly all: readonly Site[];
-  /** Makes each release reject when Redis fails, as DEL did, even where no handler is in sight. */
+  /** Makes each release reject when Redis fails, as DEL did, even in a `finally`. */
   readonly keepsRedisErrors: boolean;
+  /** True if the same fix stores a new token. */
+  readonly changesValue?: boolean;
   /** True if some request sends the release after its holder has. */
   readonly isPrecaution?: boolean;
   /** Why the client's own `eval` has to send the command, whatever that is like. */
@@ -97,10 +100,13 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     !context.keepsRedisErrors;
   const isUnread = mayChangeResult && isResultUnread(call);
   const throws =
-    dependsOnError(context, site) ||
+    context.keepsRedisErrors ||
+    !isOnlyCleanUp(call, site) ||
     !onlyGuardsCommand(use) ||
-    !(isDropped(call) || (isOnRoute(context, call) && isUnread)) ||
-    isErrorTested(call);
+    !(isDropped(call) || (isOnRoute(context, call) && isUnread));
+  const isText =
+    !!token.isLease ||
+    (hasType(use.key, 'string', 'number') && (!!context.changesValue || storesText(context.all)));
   // Elsewhere, a release can leave a lost lease to the copy of a wrapper, which logs it.
   const needsOutcome = role === 'renew' || (!guard && !!context.read);
   const leader = use.isOfLeader && !guard ? site : undefined;
@@ -112,7 +118,7 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     isSilent || !!context.isPrecaution || (!!leader && !isSentOnlyByLeader(leader, context.all));
   const sender =
     matchWrapperSender(use, site, token, needsOutcome) ??
-    matchSender(use, token, { ...context, throws, servesNonHolders });
+    matchSender(use, token, { ...context, throws, isText, servesNonHolders });
   const skippable = isSilent ? undefined : reached;
   const held = skippable ? matchHeldFlagAt(skippable) : null;
   const skipped =
@@ -201,12 +207,6 @@ function replyOf(sender: PlainCommand['sender']): CallFacts['reply'] {
   if (sender.kind === 'own') return sender.release.returnsOutcome ? 'unlogged' : 'opaque';
   return ({ local: 'count', runtime: 'runtime', script: 'unlogged' } as const)[sender.kind];
 }
-
-const dependsOnError = ({ keepsRedisErrors }: LockContext, site: Site | undefined): boolean =>
-  keepsRedisErrors ||
-  closureOf(site ? [site] : [], ({ helper, partners }) =>
-    partners.length > 0 ? [] : (helper?.callers ?? []),
-  ).some(({ call }) => isErrorHandled(call));
 
 /** True in a helper whose signature changes. Only then are the error handlers of its callers known. */
 function isOnRoute({ signatures = [] }: LockContext, call: CallExpression): boolean {

@@ -2,7 +2,7 @@
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { contains, isOfType } from 'lockproof-engine/syntax';
 import { mayBeList, suitsRuntime } from '../../../../project/description/uses/key-operands.js';
-import { isAcquire, type Site } from '../../../../project/description/sites/index.js';
+import type { Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
@@ -15,14 +15,14 @@ import { statementOf, statementStartingWith } from '../../../../semantic/syntax/
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { mayImportRuntime, supportsRuntime } from '../../../manifest.js';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
 import type { LuaNote } from '../lua-notes.js';
 import { Names } from '../../text/names.js';
 import { ttlOf, type Ttl } from '../operands.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
-import { findTestOfError, isFloating, mayRejectUnhandled } from '../../../../project/description/errors.js';
+import { isFloating } from '../../../../project/description/errors.js';
 import { matchLocalHelper, type LocalHelper } from './local-helper.js';
 import type { LockContext } from './plain.js';
 
@@ -62,6 +62,8 @@ export type DirectSender = {
 interface Needs extends LockContext {
   /** True if the code depends on an error from Redis. */
   readonly throws: boolean;
+  /** True if the key and the token are shown to be text. The runtime sends any others only with `throws`. */
+  readonly isText: boolean;
   /** True if a failure is no loss. The runtime and a local helper would report one. */
   readonly servesNonHolders: boolean;
 }
@@ -69,8 +71,8 @@ interface Needs extends LockContext {
 export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): DirectSender {
   const { all, within, needsScript, servesNonHolders } = needs;
   const { call, command, key, role } = use;
-  const emptyCatch = findEmptyCatch(call);
-  const throws = needs.throws && !emptyCatch;
+  const emptyCatch = needs.isText ? findEmptyCatch(call) : null;
+  const throws = (needs.throws && !emptyCatch) || !needs.isText;
   // The copy of a wrapper gets one key where the original takes a list.
   const isPerKey = !!within?.oneKey;
   const channel = channelOf(command, use.wrappers.length > 0 || isPerKey);
@@ -85,11 +87,8 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
     const script = { ...matchScript(channel, call, 'luaForNewValue'), ttl, takesFreeKey: true };
     return { kind: 'script', script, ...receiver, requires, doubts };
   }
-  // The runtime rejects when Redis stalls, where the client would have waited.
-  const mayCrash = (): boolean => (!!ttl || throws) && mayRejectUnhandled(call);
   // The runtime would refuse a stub, which can be given an `eval`.
   const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
-  const errorTest = ttl || throws ? findTestOfError(call) : undefined;
   const findObstacle = (): LuaNote | null => {
     if (newValue) return 'luaForNewValue';
     if (needsScript) return needsScript;
@@ -99,11 +98,9 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
     if (!library || token.isLease) return null;
     if (!mayImportRuntime(fileOf(call)))
       return supportsRuntime(fileOf(call)) ? 'luaForDevDependency' : 'luaForOldNode';
-    if (errorTest) return 'luaForError';
     if (mayBeStub) return 'luaForClient';
     if (servesNonHolders) return 'luaForNonHolders';
     if (within?.oneKey ? within.oneKey.type !== 'string' : !suitsRuntime(key)) return 'luaForKey';
-    if (mayCrash()) return 'luaForRejection';
     return !ttl && hasRacingHandler(call) ? 'luaForOrder' : null;
   };
   const note = findObstacle();
@@ -118,13 +115,10 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
       ? { kind: 'local', helper, ...receiver, requires, doubts }
       : { kind: 'script', script, ...receiver, requires, doubts };
   }
-  // The old command may have answered without a promise, and nothing would handle that of the runtime.
-  if (mayCrash() && isFloating(call)) decline('otherClient', call);
-  if (mayCrash()) doubts.push({ change: 'runtimeErrors', at: use });
-  if (errorTest) doubts.push(caveatAt('readsError', errorTest));
+  // The command of an unidentified client may have answered without a promise, and nothing would handle that of the runtime.
+  if (!library && (ttl || throws) && isFloating(call)) decline('otherClient', call);
   if (narrowsToken(use, token) || (token.isNullable && token.parsed)) requires.push(unquotedTextOf(token));
-  const isExact = !!ttl && !(hasOneTtl(all) && ttl.suitsLease);
-  const option = isExact ? 'exact' : !ttl && throws ? 'throws' : null;
+  const option = ttl ? 'exact' : throws ? 'throws' : null;
   const convertsToken = needsConversion(use, token, library);
   return { kind: 'runtime', ttl, option, convertsToken, emptyCatch, ...receiver, requires, doubts };
 }
@@ -205,12 +199,6 @@ const narrowsToken = ({ call, guard }: JavaScriptUse, { isNullable, text }: Toke
   nodesIn(functionOf(call) ?? call).some(
     (node) => node.range[0] > guard.test.node.range[1] && !contains(call, node) && textOf(node) === text,
   );
-
-/** True if every renewal sets the TTL that the lock was acquired with. */
-function hasOneTtl(sites: readonly Site[]): boolean {
-  const setters = sites.filter(({ use }) => use.role === 'acquire' || use.role === 'renew');
-  return sites.some(isAcquire) && new Set(setters.map(({ use }) => ttlOf(use)?.identity)).size === 1;
-}
 
 /** A `.catch(() => {})` on a dropped reply. The runtime's release needs none, as it rejects only on request. */
 function findEmptyCatch(call: CallExpression): CallExpression | null {

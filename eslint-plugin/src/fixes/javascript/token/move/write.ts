@@ -41,6 +41,7 @@ import { addMarker } from '../tighten/marker.js';
 import { writeReordering } from '../tighten/reorder.js';
 import { writeTightening } from '../tighten/write.js';
 import type { Move, Step, TokenSource } from './match.js';
+import { listShiftedArguments } from './shifted-arguments.js';
 import { findFreedName, writeSlotChange } from './slots.js';
 import type { TokenBinding } from './starts.js';
 import { OPTION, type Widening } from './widening.js';
@@ -78,7 +79,7 @@ export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPla
     ...tag('recordLoss', skipRefusedCallers(refused, plan.names)),
   );
   plan.removed = move.slot?.removed ?? [];
-  plan.caveats.push(...doubts);
+  plan.caveats.push(...doubts, ...listShiftedArguments(steps));
   plan.extendsRecord ||= !!move.extendsRecord;
   return plan;
 }
