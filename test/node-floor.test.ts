@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MIN_NODE_MAJOR } from '../eslint-plugin/src/support/node-version.js';
 import { fixProject, manifest, type Files } from './eslint-plugin/fixes/fix-project.js';
-import { WRONG } from './runtime/cli/project.js';
+import { lockproofHere } from './runtime/cli/lockproof.js';
+import { project, WRONG } from './runtime/cli/project.js';
 
 const ROOT = join(import.meta.dirname, '..');
 const OLDER = MIN_NODE_MAJOR - 1;
@@ -21,6 +22,10 @@ test.each<[Files, boolean]>([
   [{ '.nvmrc': 'lts/*', Dockerfile: 'FROM node:lts-alpine' }, true],
   [{ 'package.json': manifest(true, { engines: { node: `${OLDER}.x` } }) }, false],
   [{ 'package.json': manifest(true, { volta: { node: `${OLDER}.1.0` } }) }, false],
+  [
+    { 'package.json': manifest(true, { devEngines: { runtime: { name: 'node', version: `^${OLDER}` } } }) },
+    false,
+  ],
   [{ '.nvmrc': '# ours\nlts/krypton\n' }, false],
   [{ '.tool-versions': `node ${OLDER}.1.0` }, false],
   [{ Dockerfile: `FROM node:${MIN_NODE_MAJOR} AS build\nFROM node:jod-slim` }, false],
@@ -29,4 +34,17 @@ test.each<[Files, boolean]>([
   const { files, left } = await fixProject({ ...given, 'a.js': WRONG });
   expect(left).toEqual([]);
   expect(files['a.js']?.includes("from 'lockproof'")).toBe(isImported);
+});
+
+test.each([
+  [MIN_NODE_MAJOR, 'dependencies'],
+  [OLDER, 'devDependencies'],
+])('on Node %i, init leaves the runtime in %s', async (major, section) => {
+  const runtime = { lockproof: 'file:lockproof.tgz' };
+  const cwd = project([], {
+    'package.json': JSON.stringify({ private: true, devDependencies: runtime }),
+    '.nvmrc': String(major),
+  });
+  expect(await lockproofHere(['init', '--yes'], { cwd })).toMatchObject({ code: 0 });
+  expect(JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8'))).toHaveProperty(section, runtime);
 });

@@ -46,13 +46,24 @@ const VERSION_FILES = {
     /^(?:FROM +(?:\S+ +)?(?:\S+\/)?node:|ARG +NODE_VERSION=["']?)(\d+|erbium|fermium|gallium|hydrogen|iron|jod|krypton)/gim,
 };
 
+const nodeOf = (field: unknown): unknown => (isObject(field) ? field.node : undefined);
+
+/** The places where a manifest names versions of Node.js. */
+const NODE_RANGES: readonly ((json: JsonFile['json']) => unknown)[] = [
+  (json) => nodeOf(json.engines),
+  (json) => nodeOf(json.volta),
+  ({ devEngines }) =>
+    [isObject(devEngines) && devEngines.runtime]
+      .flat()
+      .filter(isObject)
+      .find(({ name }) => name === 'node')?.version,
+];
+
 /** The oldest major version of Node.js that the package allows or pins; `Infinity` if it names none. */
 function oldestNodeMajor({ path, project: { files } }: SourceFile): number {
   const manifests = manifestsAbove(path);
-  const ranges = ['engines', 'volta'].map((field) =>
-    manifests
-      .map(({ json }) => (json[field] as { node?: unknown } | null | undefined)?.node)
-      .find((node) => typeof node === 'string'),
+  const ranges = NODE_RANGES.map((read) =>
+    manifests.map(({ json }) => read(json)).find((range) => typeof range === 'string'),
   );
   const allowed = ranges
     .flatMap((range) => range?.split('||') ?? [])

@@ -12,7 +12,7 @@ import { defineCommand, EXIT, limitArguments, Problem, type Call } from '../comm
 import { usesLockproof } from '../eslint-levels.js';
 import { chooseManager } from '../install/choose-manager.js';
 import { formatCommand } from '../invocation.js';
-import { relativePath } from '../paths.js';
+import { findRepository, relativePath } from '../paths.js';
 import { loadModel, type Model } from '../plugin.js';
 import { installingAll } from '../project.js';
 import type { Replacement } from '../replace-files.js';
@@ -20,6 +20,7 @@ import { writeFiles } from '../write-files.js';
 import { NO_CI_SETUP, setUpCi } from './ci.js';
 import { formatText, showChanges } from './edits.js';
 import { checkTarballs, listFollowUps } from './follow-ups.js';
+import { findNodeVersion } from './job-node.js';
 import { planJobs } from './jobs.js';
 import { planConfig, planOwnConfig, type ConfigPlan } from './plan.js';
 import { findObstacle, writeConfig } from './write-config.js';
@@ -32,7 +33,7 @@ export const command = defineCommand(FLAGS, async (call) => {
   const model = await loadModel(texts);
   if (values.ci && planJobs(process.cwd()).length > 0)
     await chooseManager(process.cwd(), terminal, texts.init.install);
-  const manifests = planManifests([resolve('package.json')], texts);
+  const manifests = planDependency(call);
   const discovery = new Discovery(model, () => false, texts);
   discovery.add('.');
   const sources = [...discovery.files.keys()];
@@ -117,10 +118,17 @@ async function confirm(
   return answer;
 }
 
+/** No fix imports the runtime where the project pins an older Node, so production does without it there. */
+function planDependency({ texts }: Session): Replacement[] {
+  const folder = process.cwd();
+  const { isNewer } = findNodeVersion(folder, findRepository(folder) ?? folder);
+  return isNewer ? [] : planManifests([resolve('package.json')], texts);
+}
+
 /** Plans again, because `package.json` may also hold the ESLint configuration. Returns the command that updates the lock file. */
 async function writeDependency(session: Session): Promise<string | null> {
   const { terminal, texts } = session;
-  const [manifest] = planManifests([resolve('package.json')], texts);
+  const [manifest] = planDependency(session);
   if (!manifest) return null;
   await writeFiles([manifest], session);
   const install = installingAll(dirname(manifest.path));

@@ -7,8 +7,8 @@ export const catalog = {
   summary: { en: 'configure Lockproof, and run the first check', zh: '配置 Lockproof，并执行首次检查' },
   usage: { en: 'lockproof init [options]', zh: 'lockproof init [选项]' },
   about: {
-    en: 'Adds the rules to your ESLint configuration, or creates lockproof.config.json in a project without ESLint. Makes lockproof a production dependency, because fixes import it, unless your package is published. Shows the changes and asks before it writes.',
-    zh: '把规则加入 ESLint 配置；没有 ESLint 的项目则创建 lockproof.config.json。修复后的代码会导入 lockproof，因此同时把它设为生产依赖（要发布的包除外）。写入前会显示修改并请求确认。',
+    en: 'Adds the rules to your ESLint configuration, or creates lockproof.config.json in a project without ESLint. Makes lockproof a production dependency, because fixes import it, unless your package is published or pins an older Node. Shows the changes and asks before it writes.',
+    zh: '把规则加入 ESLint 配置；没有 ESLint 的项目则创建 lockproof.config.json。修复后的代码会导入 lockproof，因此同时把它设为生产依赖（要发布的包和固定使用更旧 Node 的包除外）。写入前会显示修改并请求确认。',
   },
   options: {
     yes: { en: 'write without asking', zh: '不询问，直接写入' },
