@@ -4,7 +4,7 @@
  */
 import { CHANGES } from '../fixes/changes.js';
 import { isWithin, mapRange, placeEdits } from '../fixes/plan/apply.js';
-import type { FileChange, Fix } from '../fixes/result.js';
+import type { FileChange, Fix, Rewrite } from '../fixes/result.js';
 import type { Finding } from '../project/records/index.js';
 import { overlaps } from '../support/spans.js';
 import type { Span } from '../support/types.js';
@@ -23,8 +23,9 @@ interface Host extends ProjectToFix {
 
 type Named = Partial<Pick<Finding, 'keyPattern' | 'path' | 'within'>>;
 
-/** Names a finding's lock in a way that outlives edits. */
-const nameOf = ({ path, within, keyPattern }: Named): string => JSON.stringify([path, within, keyPattern]);
+/** Names one kind of fix of a finding's lock, in a way that outlives edits. The lock's other fixes are still applied. */
+const nameOf = ({ path, within, keyPattern }: Named, { id }: Rewrite): string =>
+  JSON.stringify([path, within, keyPattern, id]);
 
 export class SafeFixes {
   readonly #takenBack = new Set<string>();
@@ -40,8 +41,8 @@ export class SafeFixes {
     const known = [...own, ...(await listFindings(project, callers))];
     const steps: AppliedRewrite[] = [];
     const chooseSafe: ChooseFix = async (finding, summary) => {
-      const fix = this.#takenBack.has(nameOf(finding)) ? null : await choose(finding, summary);
-      return fix?.kind === 'safe' ? fix : null;
+      const fix = await choose(finding, summary);
+      return fix?.kind === 'safe' && !this.#takenBack.has(nameOf(finding, fix)) ? fix : null;
     };
     for (;;) {
       for await (const step of applyFixes(project, files, chooseSafe)) steps.push(step);
@@ -53,7 +54,7 @@ export class SafeFixes {
 
   /** A fix that was taken back needs a review from then on. */
   reassess(finding: Named, fix: Fix): Fix {
-    return fix.kind === 'safe' && this.#takenBack.has(nameOf(finding))
+    return fix.kind === 'safe' && this.#takenBack.has(nameOf(finding, fix))
       ? { ...fix, kind: 'unsafe', changes: [CHANGES.addsFinding] }
       : fix;
   }
@@ -71,7 +72,7 @@ export class SafeFixes {
       const remains = omitKnown(findings, known, steps).some(
         ({ messageId }) => messageId === added.messageId,
       );
-      if (!remains || steps.length === 0) return void this.#takenBack.add(nameOf(step.finding));
+      if (!remains || steps.length === 0) return void this.#takenBack.add(nameOf(step.finding, step.fix));
     }
   }
 }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, onTestFinished, test } from 'vitest';
+import { setUp } from '../project/support.js';
 import { manifest } from './fix-project.js';
 
 const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
@@ -62,4 +63,24 @@ test('removes a constant that two fixes stop reading', async () => {
   );
   expect(text).not.toContain('BUSY');
   expect(versions).toBe(2);
+});
+
+test('a fix that is taken back leaves the other safe fixes of its lock', async () => {
+  const late = section('pack', "'1'").replace(
+    /, 'EX', 30, 'NX'\)\)\) return;/,
+    ", 'NX'))) return;\n  await redis.expire('pack:lock:' + id, 30);",
+  );
+  const { project, at, findings } = setUp({ 'package.json': manifest(false), 'run.js': HEAD + late });
+  expect(await findings('run.js')).toContainEqual(expect.stringContaining('nonAtomicExpiry'));
+  await project.applySafeFixes([{ path: at('run.js'), explicit: false }], {
+    async choose(finding) {
+      const fix = await project.planFix(finding);
+      if (fix.kind !== 'safe' || finding.within === 'hold') return null;
+      if (finding.messageId !== 'nonAtomicExpiry') return fix;
+      // Stands for a fault that the verifier has missed.
+      const added = section('hold', "'1'");
+      return { ...fix, files: fix.files.map((file) => ({ ...file, after: file.after + added })) };
+    },
+  });
+  expect(await findings('run.js')).toEqual([expect.stringContaining('nonAtomicExpiry')]);
 });
