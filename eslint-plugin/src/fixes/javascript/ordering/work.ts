@@ -2,8 +2,9 @@
 import { alwaysExits, ancestorsOf, contains, isJump, isLoop } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
-import { isPaired, withCallers } from '../../../project/description/sites/index.js';
+import { isPaired, withCallers, type Site } from '../../../project/description/sites/index.js';
 import type { OpenFile } from '../../../project/interfaces.js';
+import { listPatterns } from '../../../project/key-search/spellings.js';
 import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { isInvocation } from '../../../semantic/syntax/functions.js';
@@ -100,7 +101,17 @@ export function mayKeepForLaterRequest(work: readonly Node[], file: OpenFile, lo
     nodesOfType(statement, 'ReturnStatement').some((exit) => functionOf(exit) === functionOf(statement));
   if (!work.some(returns)) return false;
   const sites = unlessDeclined(() => descriptionOf(file, lock, PROJECT).all) ?? [];
-  return sites.some((site) => site.use.role === 'release' && !withCallers(site).every(isPaired));
+  return sites.some(
+    (site) => site.use.role === 'release' && !withCallers(site).every(isPaired) && !isIdleWrapper(site, lock),
+  );
+}
+
+/** True for a function that nothing calls, and that takes a wider key than the lock's. An earlier fix may have moved its last caller to a copy. */
+function isIdleWrapper({ helper, use }: Site, { acquire }: FileLock): boolean {
+  const own = acquire?.pattern;
+  const isWider = (pattern: string): boolean =>
+    pattern !== own && pattern.endsWith('*') && !!own?.startsWith(pattern.slice(0, -1));
+  return helper?.callers.length === 0 && !helper.escape && listPatterns(use.key).every(isWider);
 }
 
 /** The commands with this effect on the lock, and the calls that have led to them. */
