@@ -29,7 +29,7 @@ export type { Lineage, Owner, ReceiverHost } from './explore/host.js';
 export { followsOwnerComparison, roleOf } from './explore/roles.js';
 export { listHandovers } from './lock/handovers.js';
 export { comparesToken, meetsKey, shareKey } from './explore/commands.js';
-export type { ReplyComparison } from './explore/reply-flow.js';
+export { listCallsWithOutcome, type ReplyComparison } from './explore/reply-flow.js';
 export { blameSite, localSite } from './explore/sites.js';
 export type { CrossFileFacts } from './explore/host.js';
 export type { Host } from './explore/trace.js';

@@ -31,9 +31,10 @@ export const WORDS = {
 
 /** The Chinese of the descriptions in the options' schemas, which are English. */
 export const OPTIONS_ZH = {
-  checkBackOff: '同时报告带 TTL、且只在任务成功时才释放的手写锁。不通过预设、单独启用本规则时默认开启。',
+  checkBackOff: '报告带 TTL、且只在任务成功时才释放的手写锁。如果 TTL 是有意用来推迟重试的，请关闭它。',
   checkDetachedWork: '同时报告在锁内启动、既没有 await 也没有返回的任务。',
   checkFloatingRelease: '同时报告既没有 await 也没有捕获错误的释放。',
+  checkLockOrder: '同时报告以相反顺序获取的两把锁。不通过预设、单独启用本规则时默认开启。',
   checkLongTtl: '报告超过 `maxTtlMs` 的 TTL。不通过预设、单独启用本规则时默认开启。',
   checkMaxDuration: '报告短于所在路由 `maxDuration` 的 TTL。',
   checkRedisError: '同时报告把 Redis 报错当成加锁成功的情况。',

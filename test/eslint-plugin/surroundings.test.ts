@@ -41,7 +41,7 @@ const CASES: readonly (readonly [name: string, lines: string, rules: readonly st
   [
     'a script that compares nothing',
     `if (!(${TAKE})) return; await pay(id); return redis.eval("return redis.call('del', KEYS[1])", 1, key, token);`,
-    ['no-unguarded-script'],
+    ['require-release', 'no-unguarded-script'],
   ],
   [
     'a claim that is given back after a failure',

@@ -11,6 +11,7 @@ import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 import type { KeyContext } from './context.js';
+import { checkMissingTtl } from './ends/missing-ttl.js';
 import { checkRefusedTtl } from './ends/refused-ttl.js';
 import { checkTimestampTtl } from './ends/timestamp-ttl.js';
 import { checkTtlUnit } from './ends/ttl-unit.js';
@@ -36,6 +37,7 @@ const FOR_READABLE_LOCK = [
   checkAbandonedWait,
   checkFloatingRelease,
   checkLongWait,
+  checkMissingTtl,
   checkPurge,
   checkRefusedTtl,
   checkTimestampTtl,

@@ -1,8 +1,10 @@
 /** Follows a command's reply through return values and comparisons. */
 import type { Activation } from '../interpreter/scope.js';
 import { fingerprint, type Primitive, type Value } from '../interpreter/values.js';
+import { isOutcome } from '../models/libraries/lease.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, type Node } from '../syntax.js';
+import { callStack } from './call-stack.js';
 import type { Trace } from './trace.js';
 
 /** The value that a call returned, or that its promise settled with; undefined if it threw. */
@@ -40,6 +42,13 @@ export const replySites = (succeeded: Command, refused: Command): Node[] => [
   succeeded.site,
   ...callsReturningReply(succeeded, refused).flatMap(({ site }) => site ?? []),
 ];
+
+/** For a release of the runtime: its site, and those of the calls that return its `{ released }` as it is. */
+export function listCallsWithOutcome(command: Command): Node[] {
+  if (command.library !== 'lockproof' || !command.name.startsWith('release')) return [];
+  const helpers = callStack(command).filter((call) => isOutcome(settledResult(call)));
+  return [command.site, ...helpers.flatMap(({ site }) => site ?? [])];
+}
 
 /** The possible replies, and the constants that the program compares them with. */
 export interface ReplyComparison {

@@ -65,6 +65,7 @@ const DEFECTS = {
   lostRelease: { refutes: 'releases', facts: [], traits: ['token'] },
   missingExpiry: { refutes: 'ends', facts: ['optionsRead'], traits: [] },
   missingMethod: { refutes: 'releases', facts: [], traits: [] },
+  missingTtl: { refutes: 'ends', facts: [], traits: ['followUp'] },
   nestedAcquire: { refutes: null, facts: ['runsEnded'], traits: [] },
   neverReleased: { refutes: 'exits', facts: ['neverReleased'], traits: ['keepsExclusion', 'followUp'] },
   neverSent: { refutes: 'releases', facts: [], traits: [] },
@@ -178,8 +179,6 @@ export interface DefectDetails {
   readonly release: Node | null;
   /** The other event in the wrong order, such as the write, the commit or the opposite acquire. */
   readonly counterpart?: Node;
-  /** For a leak, true if the TTL cannot be meant to delay the retry. */
-  readonly isUnintended?: boolean;
   /** For a private key, true if the requests of one process share it. */
   readonly isOfProcess?: boolean;
   /** True if a later request of a hold has the defect. */

@@ -52,6 +52,7 @@ const HARM: Partial<Record<Defect, RaceDeed | null>> & Record<TracedDefect, Race
   loggedToken: null,
   missingExpiry: 'dies',
   missingMethod: null,
+  missingTtl: null,
   nonAtomicExpiry: 'dies',
   outdatedLock: null,
   releaseOfNothing: null,

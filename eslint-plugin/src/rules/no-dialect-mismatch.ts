@@ -1,4 +1,5 @@
 import { replacementMethod } from 'lockproof-engine';
+import { contains } from 'lockproof-engine/syntax';
 import { defineRule } from './define-rule.js';
 import { lineOf, quote } from './messages.js';
 import {
@@ -10,6 +11,10 @@ import {
   mismatchOf,
   SCRIPT_CALLS,
 } from '../locks/dialects.js';
+import type { FileLock } from '../locks/index.js';
+import { findTestOfOutcome, listReleasesWithOutcome } from '../locks/tested-outcome.js';
+import { keepsLeaseWithoutKey } from '../semantic/redis/runtime-calls.js';
+import type { Node } from '../support/types.js';
 
 export default defineRule({
   name: 'no-dialect-mismatch',
@@ -23,6 +28,10 @@ export default defineRule({
     foreignClient: {
       en: 'redlock needs an ioredis client: {{client}} of {{library}} has no `evalsha()`, so every acquire fails.',
       zh: 'redlock 需要 ioredis 的客户端：{{library}} 的 {{client}} 没有 `evalsha()`，所以每次加锁都会失败。',
+    },
+    missingKey: {
+      en: '`keepLease` needs the key of the lock as its second argument: this call throws, and nothing renews the lock.',
+      zh: '`keepLease` 的第二个参数必须是锁的键：这次调用会抛出异常，锁也不会续期。',
     },
     missingMethod: {
       en: 'The installed {{library}} has no `{{missing}}()`: this call throws, and {{key}} stays locked until its TTL ends. Call `{{present}}()`.',
@@ -47,6 +56,10 @@ export default defineRule({
     otherScriptKeys: {
       en: '{{library}} takes the keys of a script as {{right}}: written like this, the call fails each time.',
       zh: '{{library}} 要求把脚本的键写成 {{right}}：现在这种写法每次调用都会失败。',
+    },
+    testedOutcome: {
+      en: 'The release on line {{line}} returns an object, so this test has the same answer when the lock was lost. Test its `released` property.',
+      zh: '第 {{line}} 行的释放返回的是对象，所以即使锁已丢失，这个判断的结果也不会变。请判断它的 `released` 属性。',
     },
   },
   check({ file, sourceCode, language, locks, problemsOf, report }) {
@@ -82,6 +95,20 @@ export default defineRule({
           });
       }
     }
+    const releases = new Map<Node, FileLock | undefined>([
+      ...file
+        .facts()
+        .commands.filter(({ op }) => op === 'releaseLease')
+        .map(({ call }) => [call, undefined] as const),
+      ...locks.locks.flatMap((lock) => listReleasesWithOutcome(lock).map((call) => [call, lock] as const)),
+    ]);
+    for (const [call, lock] of releases) {
+      const node = contains(sourceCode.ast, call) && findTestOfOutcome(call);
+      if (node) report({ node, lock, messageId: 'testedOutcome', data: { line: lineOf(call) } });
+    }
+    if (sourceCode.text.includes('keepLease'))
+      for (const node of file.facts().calls.filter(keepsLeaseWithoutKey))
+        report({ node, messageId: 'missingKey', data: {} });
     for (const made of newsWithList(sourceCode.ast)) {
       const foreign = clientWithoutScripts(made);
       if (!foreign) continue;

@@ -6,9 +6,20 @@ export default defineRule({
     en: 'disallow acquiring a held lock again, or two locks in opposite orders',
     zh: '禁止重复获取已持有的锁，或以相反顺序获取两把锁',
   },
-  preset: 'strict',
+  preset: 'recommended',
   level: 'warn',
   fix: 'none',
+  options: {
+    checkLockOrder: {
+      schema: {
+        type: 'boolean',
+        description:
+          'Also report two locks that are acquired in opposite orders. On if you enable the rule without a preset.',
+      },
+      default: true,
+      recommended: false,
+    },
+  },
   messages: {
     nestedAcquire: {
       en: 'This acquires {{key}} again while holding it from line {{acquire}}. The lock is not re-entrant, so it is refused or waits for itself.',
@@ -19,7 +30,8 @@ export default defineRule({
       zh: '这里在持有 {{key}} 时获取第二把锁，而另一个请求可能按相反顺序执行到第 {{counterpart}} 行：双方各持有对方需要的锁。',
     },
   },
-  check({ problemsOf, report }) {
-    problemsOf('nestedAcquire', 'lockOrder').forEach(report);
+  check({ options, problemsOf, report }) {
+    problemsOf('nestedAcquire').forEach(report);
+    if (options.checkLockOrder) problemsOf('lockOrder').forEach(report);
   },
 });

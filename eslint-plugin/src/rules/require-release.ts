@@ -22,10 +22,9 @@ export default defineRule({
       schema: {
         type: 'boolean',
         description:
-          'Also report a hand-written lock with a TTL that is released only if its work succeeds. On if you enable the rule without a preset.',
+          'Report a hand-written lock with a TTL that is released only if its work succeeds. Turn it off where that TTL is meant to delay a retry.',
       },
       default: true,
-      recommended: false,
     },
     checkFloatingRelease: strictCheck('Also report a release that nothing awaits or catches.'),
   },
@@ -179,13 +178,9 @@ function describeWait(expires: boolean): Text {
     : { en: 'the lock stays held', zh: '锁会一直被占用' };
 }
 
-/**
- * A key that is left to expire after a failure also delays the retry. A release in a `finally` shows that this is not meant, and so may
- * the runs.
- */
-const mayBeBackOff = ({ defect, keyState, related, details }: Finding): boolean =>
+/** A key that is left to expire after a failure also delays the retry. A release in a `finally` shows that this is not meant. */
+const mayBeBackOff = ({ defect, keyState, related }: Finding): boolean =>
   defect === 'throwsLocked' &&
-  !details?.isUnintended &&
   keyState.expiry !== null &&
   !keyState.acquire.library &&
   !related?.callStack.some(isInErrorHandler);

@@ -14,7 +14,7 @@ export async function run(rows) {
 const ACQUIRE = "await redis.set('job:lock', token, 'EX', 30, 'NX')";
 const RENEW = "await renewLease(redis, 'job:lock', token, 30000)";
 const GUARD = `if (!(${ACQUIRE})) return null;`;
-const CONFIG = { fixes: 'none', rules: { 'lockproof/require-release': ['warn', { checkBackOff: true }] } };
+const CONFIG = { fixes: 'none' };
 
 /** The repair's id, and each step as `LINE TEXT CODE`, with lines counted from the first given one. */
 async function adviseOn(

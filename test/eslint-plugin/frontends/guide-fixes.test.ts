@@ -166,8 +166,7 @@ test.each(['en', 'zh-CN'] as const)('a finding without a fix says why, in %s', (
 
   public void job(String id) {
     if (!redisUtil.setIfAbsent("lock:" + id, "1", 10, TimeUnit.SECONDS)) return;
-    work(id);
-    redisUtil.delete("lock:" + id);
+    try { work(id); } finally { redisUtil.delete("lock:" + id); }
   }
 }`;
   const [found] = lintJava(text, { language });

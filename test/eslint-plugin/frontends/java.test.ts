@@ -137,8 +137,11 @@ describe('Jedis', () => {
     String key = String.format("lock:%s", id);
     try (Jedis jedis = pool.getResource()) {
       ${take}
-      charge(id);
-      ${end}
+      try {
+        charge(id);
+      } finally {
+        ${end}
+      }
     }
   }`);
   test.each([
@@ -374,8 +377,7 @@ test('what `toString` of a class of the file says is its token', () => {
   public void pay(String key) {
     Owner owner = new Owner(UUID.randomUUID());
     if (!redis.opsForValue().setIfAbsent(key, owner.toString(), 8, TimeUnit.SECONDS)) return;
-    charge(key);
-    redis.delete(key);
+    try { charge(key); } finally { redis.delete(key); }
   }`);
   expect(found(owner('"owner:" + id'))).toEqual(['redis.delete: no-blind-release']);
   expect(found(owner('"owner"'))).toEqual([

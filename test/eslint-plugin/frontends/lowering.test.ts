@@ -17,11 +17,19 @@ describe.each([
     lintGo,
     (note: string) => go(`// ${note}\n\t${goAcquire()}\n\twork()\n\treturn rdb.Del(ctx, key).Err()`),
   ],
-  ['Java', lintJava, (note: string) => javaJob(`// ${note}\n${javaAcquire()}\nwork.run();\njedis.del(key);`)],
+  [
+    'Java',
+    lintJava,
+    (note: string) =>
+      javaJob(`// ${note}\n${javaAcquire()}\ntry { work.run(); } finally { jedis.del(key); }`),
+  ],
   [
     'Python',
     lintPython,
-    (note: string) => pythonJob(`# ${note}\n    ${pythonAcquire()}\n    work()\n    r.delete(key)`),
+    (note: string) =>
+      pythonJob(
+        `# ${note}\n    ${pythonAcquire()}\n    try:\n        work()\n    finally:\n        r.delete(key)`,
+      ),
   ],
 ])('%s', (_, lint, program) => {
   test('an annotation overrules the classifier', () => {
@@ -67,7 +75,7 @@ test.each([
   'redisTemplate.delete(key, it -> it.ifEquals().value(mine))',
 ])('Java: %s compares the token', (release) => {
   const source = javaJob(
-    `String mine = UUID.randomUUID().toString();\n${javaAcquire('mine')}\nwork.run();\n${release};`,
+    `String mine = UUID.randomUUID().toString();\n${javaAcquire('mine')}\ntry { work.run(); } finally { ${release}; }`,
   );
   expect(ids(lintJava(source))).toEqual(['uncheckedRelease']);
 });
@@ -110,7 +118,7 @@ test('Python: a sibling module does not shadow the standard library', () => {
     'import uuid\n',
   );
   const beside = { 'shop/__init__.py': '', 'shop/uuid.py': 'def getnode():\n    return "lock"\n' };
-  expect(ids(lintPython(source, { beside }))).toEqual(['blindDelete']);
+  expect(ids(lintPython(source, { beside }))).toEqual(['throwsLocked', 'blindDelete']);
 });
 
 test.each([

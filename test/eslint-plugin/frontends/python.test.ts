@@ -374,6 +374,7 @@ def pay(order_id):
     release_lock(f"lock:{order_id}", token)
 `;
   expect(found(text, { beside: { 'shop/locks.py': helper } })).toEqual([
+    'take_lock: require-release',
     'release_lock: no-unchecked-release',
   ]);
 });
@@ -436,7 +437,11 @@ ${many('total = order_id + ')}
         self.charge(order_id)
         r.delete(key)
 `;
-  expect(found(text)).toEqual(['r.set: require-unique-token', 'r.delete: no-blind-release']);
+  expect(found(text)).toEqual([
+    'r.set: require-release',
+    'r.set: require-unique-token',
+    'r.delete: no-blind-release',
+  ]);
 });
 
 describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => {
@@ -736,9 +741,9 @@ def pay(order_id):
 
   test.each([
     ['Guard(order_id)', ['missingExpiry', 'throwsLocked']],
-    ['Guard(order_id, ttl=8)', []],
-    ['Guard(order_id, **options)', []],
-    ['OrderGuard(order_id)', []],
+    ['Guard(order_id, ttl=8)', ['throwsLocked']],
+    ['Guard(order_id, **options)', ['throwsLocked']],
+    ['OrderGuard(order_id)', ['throwsLocked']],
   ])('has None as its time to live by default: %s', (made, expected) => {
     const used = `
 class OrderGuard(Guard):

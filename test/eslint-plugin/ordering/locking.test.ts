@@ -243,9 +243,9 @@ expectReports('require-release', {
     await mail.send(id).catch(console.warn);
     await pool.connect();
     try { await wallets.charge(id); } finally { await redis.eval(UNLOCK, 1, key, token); }`,
-  'a possible back-off, which is left to strict': `
+  'a hand-written lock without a finally': `
     const token = randomUUID();
-    if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
+    if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return; // ! throwsLocked
     await wallets.charge(id);
     await redis.eval(UNLOCK, 1, key, token);`,
   'a result that replaces the token': `
@@ -411,12 +411,33 @@ test('reports an undeclared variable in a Lua file, unless an include may declar
   expect(await findings('jobs/unlock.lua')).not.toContain('2 undefinedVariable');
 });
 
-test('recommended leaves nested acquires and floating releases to strict', async () => {
+test('recommended reports a nested acquire, and leaves a floating release to strict', async () => {
   const code = handler(`const lock = await redlock.acquire([key], 8000);
     try { await redlock.using([key], 8000, mail.send); }
     finally { lock.release(); }`);
-  expect(await openProgram(code, {}).findings('main.ts')).toEqual([]);
+  expect(await openProgram(code, {}).findings('main.ts')).toEqual(['11 nestedAcquire']);
   expect(await openProgram(code).findings('main.ts')).toEqual(['11 nestedAcquire', '12 floatingRelease']);
+});
+
+test('recommended leaves opposite orders to strict', async () => {
+  const code = `export const move = (from, to) =>
+    locks.withLock('shelf:' + from, () => locks.withLock('shelf:' + to, mail.send));`;
+  expect(await openProgram(code, {}).findings('main.ts')).toEqual([]);
+  expect(await openProgram(code).findings('main.ts')).toEqual(['9 lockOrder']);
+});
+
+test('`checkBackOff: false` accepts a release that only a failure skips', async () => {
+  const code = handler(`const token = randomUUID();
+    if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
+    await wallets.charge(id);
+    if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost');`);
+  const program = openProgram(code, {
+    rules: { 'lockproof/require-release': ['warn', { checkBackOff: false }] },
+  });
+  expect(await program.findings('main.ts')).toEqual([]);
+  expect(await program.locks(['main.ts'])).toMatchObject([
+    { verdict: 'pass', basis: expect.arrayContaining([expect.objectContaining({ kind: 'retryDelay' })]) },
+  ]);
 });
 
 test('a failing script that receives the token of a SET NX is a lock script', async () => {

@@ -8,7 +8,7 @@ import { Redis } from 'ioredis';
 import Redlock from 'redlock';
 import { createLocks } from 'lockproof';
 import { prisma, sequelize, knex, pool, dataSource, wallets, mail, Wallet } from 'app';
-const redis = new Redis(), redlock = new Redlock([redis]), locks = createLocks(redis);
+const redis = new Redis(), redlock = new Redlock([redis]), locks = createLocks(redis, { ttlMs: 8000 });
 const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 `;
 
@@ -34,9 +34,9 @@ const LOCKS: Readonly<Record<string, (code: string) => string>> = {
 const STRICT_CHECKS: HostConfig = {
   rules: {
     'lockproof/no-ignored-lease-loss': ['error', { checkDetachedWork: true }],
-    'lockproof/no-nested-acquire': 'warn',
+    'lockproof/no-nested-acquire': ['warn', { checkLockOrder: true }],
     'lockproof/no-stale-read': 'warn',
-    'lockproof/require-release': ['warn', { checkBackOff: false, checkFloatingRelease: true }],
+    'lockproof/require-release': ['warn', { checkFloatingRelease: true }],
   },
 };
 

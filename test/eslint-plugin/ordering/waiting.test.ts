@@ -1,4 +1,4 @@
-/** A release that a failure skips is no retry delay where requests wait for the lock. */
+/** A release that a failure skips is reported at the acquire, however a request waits for the lock or gives up. */
 import { expectReports } from './support.js';
 
 const LEAKS = '// ! throwsLocked';
@@ -14,7 +14,7 @@ const program = (acquire: string, more = ''): string => `
   }
   ${more}`;
 
-const GIVES_UP = 'if (!(await attempt(id))) return;';
+const GIVES_UP = `if (!(await attempt(id))) return; ${LEAKS}`;
 
 expectReports('require-release', {
   'a loop': program(`while (!(await attempt(id))) await sleep(50); ${LEAKS}`),
@@ -34,7 +34,7 @@ expectReports('require-release', {
     `await pRetry(async () => { if (!(await attempt(id))) throw new Error('busy'); }); ${LEAKS}`,
   ),
   'another function that waits': program(
-    `${GIVES_UP} ${LEAKS}`,
+    GIVES_UP,
     `export async function refund(id) {
       while (!(await attempt(id))) await sleep(50);
       try { await wallets.refund(id); } finally { await release(id); }

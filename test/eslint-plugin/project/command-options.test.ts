@@ -140,7 +140,7 @@ test.each<Row>([
   ],
   ['pass', 'Upstash', "redis.exec(['SET', key, token, 'IFEQ', token, 'PX', 8000])"],
   ['pass', 'ioredis 5', inLua("'SET', KEYS[1], ARGV[1], 'IFEQ', ARGV[1], 'PX', 8000")],
-  ['wrong blindRenew', 'ioredis 6', "redis.set(key, token, 'IFNE', token, 'PX', 8000)"],
+  ['wrong blindRenew nestedAcquire', 'ioredis 6', "redis.set(key, token, 'IFNE', token, 'PX', 8000)"],
   ['wrong blindRenew', 'node-redis 6', `redis.set(key, token, { condition: 'XX', ${PX} })`],
   ['wrong blindRenew', 'node-redis 6', "redis.getEx(key, { type: 'PX', value: 8000 })"],
   ['wrong blindRenew', 'ioredis 6', "redis.msetex(1, key, token, 'XX', 'PX', 8000)"],

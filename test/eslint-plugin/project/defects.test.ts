@@ -112,8 +112,10 @@ test('a lock that only `strict` would report names the rule', async () => {
   if (!(await work())) await redis.del('report:lock:' + id);
 }`;
   const { locks } = await analyze({ 'a.js': text });
-  expect(locks.flatMap(({ gaps }) => gaps.map(({ message }) => message))).toContainEqual(
-    expect.stringContaining('`require-unique-token`'),
+  expect(locks.flatMap(({ gaps }) => gaps.map(({ message }) => message))).toEqual(
+    expect.arrayContaining(
+      ['`require-release`', '`no-blind-release`'].map((rule) => expect.stringContaining(rule)),
+    ),
   );
 });
 

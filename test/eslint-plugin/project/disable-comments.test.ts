@@ -40,9 +40,12 @@ import redis.clients.jedis.params.SetParams;
 class Dock {
   void load(Jedis jedis, Runnable work) {
     if (jedis.set("dock:lock", java.util.UUID.randomUUID().toString(), SetParams.setParams().nx().ex(8)) == null) return;
-    work.run();
-    // ${DISABLE}
-    jedis.del("dock:lock");
+    try {
+      work.run();
+    } finally {
+      // ${DISABLE}
+      jedis.del("dock:lock");
+    }
   }
 }
 `,

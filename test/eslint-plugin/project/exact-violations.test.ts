@@ -40,7 +40,7 @@ describe('a release that cannot succeed', () => {
     [
       'it comes late, after a further call has taken the key',
       project(
-        'if ((await load(id)).hasMore) { await save(id); await free(key, token); ship(id); } await free(key, token);',
+        'try { if ((await load(id)).hasMore) { await save(id); await free(key, token); ship(id); } } finally { await free(key, token); }',
       ),
     ],
     ['its key is merely unknown', project(WORK.replace('free(key', 'free(order.key'))],

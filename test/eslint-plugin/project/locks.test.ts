@@ -253,7 +253,10 @@ export async function moor(id, work) {
 }`,
   };
   expect(await setUp(files).locks()).toMatchObject([
-    { verdict: 'undecided', gaps: [{ kind: 'releaseSkipped' }, { kind: 'unconfirmed' }] },
+    {
+      verdict: 'undecided',
+      gaps: [{ kind: 'releaseSkipped' }, { kind: 'unconfirmed' }, { kind: 'unconfirmed' }],
+    },
   ]);
   expect(await setUp(files, { preset: 'strict' }).locks()).toMatchObject([
     { verdict: 'wrong', gaps: [{ kind: 'releaseSkipped' }] },

@@ -237,7 +237,7 @@ describe('every exit releases, unless the lock has no release', () => {
     ],
     'work in the `finally`, ahead of the release': [
       project(`try {} finally { await load(id); ${FREE} }`),
-      /exits (?:assumes retryDelay|refuted by throwsLocked)/,
+      /exits refuted by throwsLocked/,
     ],
     'clean-up ahead of the release': [
       project(`try { await load(id); } finally { await cranes.park(); ${FREE} }`),

@@ -241,7 +241,7 @@ describe('every exit releases', () => {
     ],
     'a release that only a failure skips': [
       project('await load(id); await free(key, token);'),
-      'pass; exits assumes retryDelay',
+      'wrong; exits refuted by throwsLocked ship.js:4',
     ],
   });
 

@@ -35,7 +35,7 @@ test('ESLint takes no more steps than check to analyse a helper and its callers'
 test('an analysis without the replays of a rule does not serve a lint with that rule', () => {
   const { lint } = setUpLinter({ 'dock.js': WRONG.replace(/try \{(.*)\} finally/, '$1') });
   const isReported = (level: 'error' | 'off'): boolean =>
-    lint('dock.js', { 'lockproof/require-release': [level, { checkBackOff: true }] }).some(
+    lint('dock.js', { 'lockproof/require-release': level }).some(
       ({ messageId }) => messageId === 'throwsLocked',
     );
   expect([isReported('off'), isReported('error')]).toEqual([false, true]);

@@ -131,7 +131,10 @@ test.each([
 test.each([
   ['releases regardless', `${ACQUIRE} ${LOG} try { await save(id); } finally { ${RELEASE} }`],
   ['says nothing', `${ACQUIRE} try { await save(id); } finally { if (ok) { ${RELEASE} } }`],
-  ['logs only afterwards', `${ACQUIRE} await save(id); if (ok) { ${RELEASE} } else logger.warn('no lock');`],
+  [
+    'logs only afterwards',
+    `${ACQUIRE} try { await save(id); } finally { if (ok) { ${RELEASE} } else logger.warn('no lock'); }`,
+  ],
   [
     'needs the guard of its release anyway',
     `try { ${ACQUIRE} ${LOG} await save(id); } finally { if (ok) { ${RELEASE} } }`,

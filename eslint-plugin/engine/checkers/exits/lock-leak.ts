@@ -2,14 +2,12 @@
 import { isHeartbeat } from '../../classify/behaviour.js';
 import { callStack, locateEvent } from '../../explore/call-stack.js';
 import { localSite } from '../../explore/sites.js';
-import { listTestsOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { isParameter } from '../../interpreter/values.js';
 import { runContended } from '../../lock/contended-run.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { alwaysExits, ancestorsOf, isInErrorHandler, isLoop, type Node } from '../../syntax.js';
+import { ancestorsOf, isInErrorHandler, isLoop, type Node } from '../../syntax.js';
 import type { Report } from '../context.js';
 import { describeOrder, isUnderLock, siteIn, type Section } from '../section/section.js';
 import { isWaitedFor, mayBePace } from '../section/waiting.js';
@@ -64,26 +62,7 @@ export function describeFailure(call: TraceEvent, failed: Section, section: Sect
     exit?.type === 'ReturnStatement' && isInErrorHandler(exit)
       ? { defect: 'leavesLocked' as const, site: exit }
       : { defect: 'throwsLocked' as const, site: siteIn(owner, keyState.acquire) };
-  const details = {
-    counterpart: siteIn(owner, locateEvent(call)),
-    isUnintended: rulesOutBackOff(call, section),
-  };
-  return describeOrder(section, { ...leak, faultTrace }, details);
-}
-
-/**
- * True if the TTL cannot be meant as a pause after a failure. Requests wait for the lock, or a heartbeat keeps it, so that the TTL is
- * there for a crash. Or a wrapper handles the failure of whatever work its callers pass, and has left the release out of that.
- * So has one that takes the release over from those callers who pass it their work.
- */
-function rulesOutBackOff({ callee, site }: TraceEvent, section: Section): boolean {
-  const isOptional = listTestsOf(callee ?? null, section.baselineTrace).some(
-    ({ site: test }) => test?.type === 'IfStatement' && alwaysExits(test.consequent),
-  );
-  const isOfWrapper =
-    isParameter(callee) && (isOptional || ancestorsOf(site).some(({ type }) => type === 'TryStatement'));
-  const isPreview = section.baselineTrace.context.hasThreads;
-  return (!isPreview && (isOfWrapper || section.uses.some(isHeartbeat))) || isWaitedFor(section);
+  return describeOrder(section, { ...leak, faultTrace }, { counterpart: siteIn(owner, locateEvent(call)) });
 }
 
 /** The statement by which a path leaves the owner, or its loop, other than the releasing path does. */

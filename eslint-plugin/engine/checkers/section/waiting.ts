@@ -1,4 +1,4 @@
-/** Tells a lock that requests wait for from one that turns them away. Only in the second can the TTL be meant as a pause. */
+/** Tells a lock that requests wait for from one that turns them away. Only the second may keep its key on purpose. */
 import { collectNames } from '../../classify/names.js';
 import { namesKey } from '../../explore/commands.js';
 import { flipBranch } from '../../explore/plan.js';

@@ -235,7 +235,7 @@ export class Libraries {
     call: ExternalCall,
     operands: readonly Value[],
   ): Value {
-    const [key = NULL, token = NULL, ttl = NULL] = operands;
+    const [key = NULL, token = NULL, ttl = unknown('missing TTL', 'parameter')] = operands;
     const command = beginCommand(this.server, library, { ...call, args: [key, token] });
     if (this.server.isDown(command)) return outageResult(library, kind, call);
     const done = changeIfOwner(this.server, command, key, token, kind === 'delete' ? undefined : ttl);

@@ -226,6 +226,11 @@ export function notifyLoss({ scope, site }: ExternalCall, kind: 'call' | 'log'):
 export const errorAt = (site: Node): Value =>
   unknown(`LockError@${site.range[0]}`, 'member', { name: 'LockError' });
 
+const OUTCOME = 'outcome:';
+
+/** True for the `{ released }` of a release. */
+export const isOutcome = (value: Value | undefined): boolean => !!value?.id.startsWith(OUTCOME);
+
 /** The result of a release or renewal. */
 export function operationResult(
   library: LockLibrary,
@@ -235,7 +240,7 @@ export function operationResult(
 ): Value {
   const id = call.scope.activation.idAt(call.site);
   if (kind === 'delete' && library.outcome)
-    return fulfilled(id, plainObject(`outcome:${id}`, [[library.outcome, bool(success)]]));
+    return fulfilled(id, plainObject(OUTCOME + id, [[library.outcome, bool(success)]]));
   if (!success) return fail(library.lost, call);
   if (library.name === 'lockproof') return fulfilled(id, TRUE);
   return fulfilled(id, library.lost === 'unsuccessful' ? withSuccess(id, true) : clientReply(true, [true]));

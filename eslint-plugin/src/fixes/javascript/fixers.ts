@@ -157,6 +157,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
       renameMethod(reportedCall.call, finding.keyState.acquire.library ?? ''),
     ),
   },
+  missingTtl: null,
   nestedAcquire: null,
   neverReleased: null,
   retakenKey: null,

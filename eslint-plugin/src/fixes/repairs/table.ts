@@ -171,6 +171,11 @@ const OF_DEFECTS: Readonly<Record<Defect, Row | 'commands'>> = {
   lostRelease: 'commands',
   missingExpiry: 'commands',
   missingMethod: DIALECT,
+  missingTtl: row(
+    'passTtl',
+    'pass `ttlMs` to this call, or to `createLocks`',
+    '给这次调用或 `createLocks` 传入 `ttlMs`',
+  ),
   nestedAcquire: row(
     'acquireOnce',
     'move the inner work to a function that takes no lock, and call that while the lock is held',
@@ -278,6 +283,7 @@ const OF_RULES: Readonly<Record<string, Row | 'commands'>> = {
     'pass the script what it reads, in KEYS and ARGV',
     '通过 KEYS 和 ARGV 传入脚本要读取的值',
   ),
+  missingKey: row('passKey', 'pass the key of the lock after its token', '在令牌之后传入锁的键'),
   mixedDialects: DIALECT,
   onlyFirstKey: DIALECT,
   otherDialect: row(
@@ -291,6 +297,11 @@ const OF_RULES: Readonly<Record<string, Row | 'commands'>> = {
     'correctScript',
     'correct the script at the place that the message names',
     '按提示的位置改正脚本',
+  ),
+  testedOutcome: row(
+    'testReleased',
+    'test the `released` property of the result',
+    '判断返回值的 `released` 属性',
   ),
   tooLong: row(
     'shorterTtl',

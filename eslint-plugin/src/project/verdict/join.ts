@@ -126,7 +126,7 @@ function findUncheckedUses(model: Model, lock: LockFragment, summaryOf: SummaryO
 /** Equal patterns are two keys if a client adds its `keyPrefix` to only some of the commands. */
 function findSkippedPrefix(uses: readonly Use[], language: keyof Text): Gap[] {
   const commands = uses.filter(({ role }) => role !== 'unknown');
-  const skipping = commands.filter((use) => 'skipsPrefix' in use);
+  const skipping = commands.filter(({ skipsPrefix }) => skipsPrefix);
   if (!skipping[0] || skipping.length === commands.length) return [];
   return [{ ...locationOf(skipping[0]), kind: 'prefixSkipped', message: BASES.prefixSkipped[language] }];
 }

@@ -4,6 +4,7 @@ import { calledOn, calleeName, unwrap } from '../syntax/ast.js';
 import { clientOf } from './clients.js';
 import { createCommand, type RedisCommand } from './commands.js';
 import { NO_OPTIONS } from './options.js';
+import { isEmptyValue } from '../resolution/definitions.js';
 import { importOf, resolve } from '../resolution/values.js';
 import { asParameter } from '../syntax/functions.js';
 import { FILE } from '../reach.js';
@@ -64,6 +65,12 @@ export const isTrackLeaseCall = (node: Node): boolean =>
 /** `trackLease` and `keepLease` are given a lock's key, but at most renew it while it holds their token. */
 export const isKeptLeaseCall = (node: Node): boolean =>
   isTrackLeaseCall(node) || (node.type === 'CallExpression' && exportedName(node.callee) === 'keepLease');
+
+/** True for a `keepLease` that is written without its key, which the runtime refuses. */
+export function keepsLeaseWithoutKey({ callee, arguments: [token, key] }: CallExpression): boolean {
+  const lacksKey = key ? isEmptyValue(key) : !!token && token.type !== 'SpreadElement';
+  return lacksKey && exportedName(callee) === 'keepLease';
+}
 
 /** The name of our export that a callee means; null for anything else. */
 function exportedName(callee: Node): string | null {
