@@ -48,7 +48,10 @@ export interface AcquireOptions {
 }
 
 export interface ResumeOptions extends AcquireOptions {
-  /** Replace the token atomically, so that only one `resume` succeeds if a job is delivered twice. The default is false. */
+  /**
+   * False keeps the token, so that a job that is retried after a crash can resume again. Each delivery of the job then becomes a holder.
+   * The default is true.
+   */
   rotate?: boolean;
 }
 
@@ -56,6 +59,12 @@ export type KeepOptions = Pick<AcquireOptions, 'maxHoldMs'>;
 
 /** The options as a call accepts them: `ttlMs` may be a string of digits. */
 export type OptionsInput<Options = AcquireOptions> = Omit<Options, 'ttlMs'> & { ttlMs?: number | string };
+
+export type OptionName = keyof AcquireOptions;
+
+/** Options whose type mentions `ttlMs`. It may be optional there, because a value of such a type can have one. */
+export type OptionsWithTtl<Names extends keyof Options, Options = OptionsInput> = Pick<Options, Names> &
+  ('ttlMs' extends Names ? unknown : { ttlMs: number | string });
 
 export interface CheckedOptions extends Required<Omit<AcquireOptions, 'reentrant' | 'signal'>> {
   signal: AbortSignal | null;

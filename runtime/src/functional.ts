@@ -1,5 +1,5 @@
 /** The methods of `Locks` as functions that take the client first. */
-import type { LockKeys, OptionsInput } from './arguments.js';
+import type { LockKeys, OptionName, OptionsWithTtl } from './arguments.js';
 import { adapterOf, type RedisClient } from './clients/index.js';
 import { getOrCreate } from './get-or-create.js';
 import type { LockLease } from './lease.js';
@@ -12,28 +12,28 @@ const locksOf = (client: RedisClient): Locks =>
   getOrCreate(locksByClient, client, () => new Locks(adapterOf(client), {}));
 
 /** {@link Locks.tryAcquire} with the client first. */
-export async function tryAcquireLease(
+export async function tryAcquireLease<Names extends OptionName = OptionName>(
   client: RedisClient,
   key: LockKeys,
-  options: OptionsInput,
+  options: OptionsWithTtl<Names>,
 ): Promise<LockLease | null> {
   return locksOf(client).tryAcquire(key, options);
 }
 
 /** {@link Locks.acquire} with the client first. */
-export async function acquireLease(
+export async function acquireLease<Names extends OptionName = OptionName>(
   client: RedisClient,
   key: LockKeys,
-  options: OptionsInput,
+  options: OptionsWithTtl<Names>,
 ): Promise<LockLease> {
   return locksOf(client).acquire(key, options);
 }
 
 /** {@link Locks.withLock} with the client first. */
-export async function withLock<T>(
+export async function withLock<T, Names extends OptionName = OptionName>(
   client: RedisClient,
   key: LockKeys,
-  options: OptionsInput,
+  options: OptionsWithTtl<Names>,
   work: Work<T>,
 ): Promise<T> {
   return locksOf(client).withLock(key, options, work);

@@ -15,7 +15,7 @@ export type { LockErrorCode, LossCause } from './errors.js';
 export { acquireLease, tryAcquireLease, withLock } from './functional.js';
 export { keepLease, trackLease } from './keep-lease.js';
 export { LockLease } from './lease.js';
-export { createLocks, Locks, type LockHolder } from './locks.js';
+export { createLocks, Locks, type LockHolder, type LocksWithoutTtl } from './locks.js';
 export { releaseLease, renewLease } from './token-calls.js';
 export type { ReleaseOptions, RenewOptions, StoredToken } from './token-calls.js';
 export type { Work } from './work.js';

@@ -1,17 +1,23 @@
-/** A renewing lease for a lock that other code acquires and releases. The token links the acquire to the work. */
-import { checkKeepOptions, toRedisString, type KeepOptions, type LockKey } from './arguments.js';
-import { membersOf } from './clients/adapter.js';
+/** A renewing lease for a lock that other code acquires and releases. The token and the key link the acquire to the work. */
+import {
+  checkKeepOptions,
+  checkKey,
+  toRedisString,
+  wrongType,
+  type KeepOptions,
+  type LockKey,
+} from './arguments.js';
+import { membersOf, type ClientAdapter } from './clients/adapter.js';
 import type { RedisClient } from './clients/index.js';
 import {
-  currentTurn,
   findAttempts,
   forgetAttempt,
-  idOf,
+  isOverdue,
   recordAttempt,
   toAcquisition,
   type Attempt,
 } from './kept/attempts.js';
-import { hasBatch, joinBatch } from './kept/batch.js';
+import { keepAll } from './kept/several-clients.js';
 import { findLeases } from './lease-index.js';
 import { LeaseState } from './lease-state.js';
 import { LockLease } from './lease.js';
@@ -21,7 +27,7 @@ import { treatsAsMock } from './scripts/replies.js';
 import type { StoredToken } from './token-calls.js';
 
 /**
- * Records your own `SET key token NX`, so that `keepLease(token)` can renew it. Call it directly before each such SET, because the
+ * Records your own `SET key token NX`, so that `keepLease(token, key)` can renew it. Call it directly before each such SET, because the
  * lease counts from this call. It sends nothing, starts nothing and never throws.
  *
  * @param token the value to store, which no other acquire of this key may use at the same time
@@ -39,7 +45,6 @@ export function trackLease(
     token: toRedisString(token) ?? '',
     ttlMs,
     sentAt: monotonicMs(),
-    turn: currentTurn(),
   });
 }
 
@@ -47,20 +52,24 @@ export function trackLease(
  * Starts to renew a lock directly after your tracked SET, or an acquire of this package, has succeeded. Call `letExpire()` on the
  * result in a `finally`, and then release as before.
  *
- * @param key the key of the SET. Without it, locks that share a token are kept together, and the loss of one is reported to all
+ * @param key the key of the SET. It may be missing only together with the token
  * @returns the lease; null for an unknown token, as when your helper went on without sending its SET
- * @throws TypeError or RangeError for a wrong option, or a wrong argument of `trackLease`
+ * @throws TypeError or RangeError for a missing key, a wrong option, or a wrong argument of `trackLease`
  */
-export function keepLease(token: StoredToken, key?: LockKey, options?: KeepOptions): LockLease | null {
+export function keepLease(
+  token: StoredToken,
+  key: LockKey | null | undefined,
+  options?: KeepOptions,
+): LockLease | null {
   const { maxHoldMs } = checkKeepOptions(options);
-  const value = toRedisString(token) ?? '';
-  const id = idOf(value, key);
-  const attempts = findAttempts(id);
-  if (attempts.length > 1 || hasBatch(id)) return joinBatch(id, maxHoldMs);
-  if (attempts[0]) return startLease(attempts[0], maxHoldMs);
-  const held = findLeases(value).find(
-    ({ isLeftToExpire, owned }) => !isLeftToExpire && (key === undefined || owned.key === toRedisString(key)),
-  );
+  const value = toRedisString(token);
+  if (!value) return null;
+  const lock = checkKey(key ?? wrongType('keepLease needs the key of the lock: call keepLease(token, key)'));
+  const attempts = findAttempts(value, lock);
+  const latest = attempts.pop();
+  const earlier = attempts.filter((attempt) => !isOverdue(attempt));
+  if (latest) return earlier.length > 0 ? keepAll(latest, earlier, maxHoldMs) : startLease(latest, maxHoldMs);
+  const held = findLeases(value).find(({ isLeftToExpire, owned }) => !isLeftToExpire && owned.key === lock);
   return held ? new SharedLease(held, maxHoldMs) : null;
 }
 
@@ -78,12 +87,16 @@ class SharedLease extends LockLease {
   }
 }
 
+/** The OK of the application's SET may be the reply to another command, or come from a former primary. */
+const mayGrantWrongly = (client: ClientAdapter): boolean =>
+  (client.mixesReplies === true || client.onPrimary !== undefined) && !treatsAsMock(client);
+
 function startLease(attempt: Attempt, maxHoldMs: number): LockLease {
   forgetAttempt(attempt);
   const acquisition = toAcquisition(attempt, maxHoldMs);
   const state = new LeaseState(acquisition, announce, () => undefined);
-  // The OK of the application's SET has no id, and may be the reply to another command. A renewal shows whose lock it is.
-  if (membersOf(acquisition.owned.redis).some((client) => client.mixesReplies && !treatsAsMock(client)))
+  // A renewal shows whose lock it is.
+  if (membersOf(acquisition.owned.redis).some(mayGrantWrongly))
     state.renew(acquisition.ttlMs).catch(() => undefined);
   return new LockLease(state);
 }

@@ -38,6 +38,8 @@ export class LeaseState {
   borrowers = 0;
   /** Its owner has released it under a borrower, so the last borrower sends the release. */
   isReleaseDeferred = false;
+  /** Its locks were closed under a borrower, so the last borrower stops the renewal. */
+  isStopDeferred = false;
   readonly #clock: Clock;
   readonly #observe: Observe;
   readonly #deadline: Deadline;
@@ -154,6 +156,11 @@ export class LeaseState {
     if (this.#signal) this.abort(this.endReason);
   }
 
+  /** Ends the lease with the loss of another one that may stand for the same lock. */
+  loseWith({ reason, at, stalledMs }: Lost): void {
+    if (!this.#hasEnded) this.#lose(this.#clock.now(), reason, at, stalledMs);
+  }
+
   /** Drops the references to a lease past its deadline. Its loss is left for its own request to report, if that still runs. */
   detachIfOverdue(): void {
     if (this.#leftMs(this.#clock.now()) > 0) return;
@@ -185,6 +192,12 @@ export class LeaseState {
     this.#autoRenews = false;
     this.#onDetach?.();
     this.#onDetach = null;
+  }
+
+  /** Work that ignores its signal needs the lock until it ends. */
+  stopRenewingAfterWork(): void {
+    if (this.calls === 0 && this.borrowers === 0) this.stopRenewing();
+    else this.isStopDeferred = true;
   }
 
   /** @param lateMs how late an automatic renewal is */

@@ -10,12 +10,14 @@ import {
   type CheckedOptions,
   type LockKey,
   type LockKeys,
+  type OptionName,
   type OptionsInput,
+  type OptionsWithTtl,
   type ResumeOptions,
 } from './arguments.js';
 import { Bag } from './bag.js';
 import type { RedisAdapter } from './clients/adapter.js';
-import { adapterOf, type RedisClient } from './clients/index.js';
+import { adapterOf, checkGrantsLeases, type RedisClient } from './clients/index.js';
 import { sleep } from './clock.js';
 import { sendInspect } from './commands/inspect.js';
 import { releaseOrphan } from './commands/release.js';
@@ -113,6 +115,11 @@ export class Locks {
       this.#throwIfCancelled(target.key, checked.signal);
     } else {
       const state = await this.#acquireOrThrow(target, checked);
+      // `close()` did not know yet that this lease is for work, and has stopped its renewal.
+      if (this.#closed) {
+        void state.release('hash');
+        throw new LocksClosedError(target.key);
+      }
       hold = { state, lease: new LockLease(state), isBorrowed: false };
     }
     this.#runningWork += 1;
@@ -125,7 +132,8 @@ export class Locks {
   }
 
   /**
-   * Takes over a lock from another process, which sends you `lease.keys` and `lease.token` and calls `letExpire()`.
+   * Takes over a lock from another process, which sends you `lease.keys` and `lease.token` and calls `letExpire()`. The lease gets
+   * a new token, so only the first `resume` succeeds if that message is delivered twice.
    *
    * @param options as for `acquire`, and `rotate`. With `fence: true` the lease gets a new, larger fencing token
    * @returns the lease, or null if the lock has expired or has another token
@@ -138,8 +146,9 @@ export class Locks {
   ): Promise<LockLease | null> {
     const { clock } = this.#redis;
     const checked = checkOptions(this.#defaults, options, false, 'rotate');
-    const rotate = checkFlag('rotate', options?.rotate ?? false);
+    const rotate = checkFlag('rotate', options?.rotate ?? true);
     const { ttlMs, renew, maxHoldMs } = checked;
+    checkGrantsLeases(this.#redis);
     const previousToken = checkToken(token);
     const { owned, affected } = resolveTokenCall(this.#redis, key, previousToken, checked.fence);
     this.#throwIfCancelled(owned.key, checked.signal);
@@ -192,25 +201,29 @@ export class Locks {
 
   /**
    * Shuts down. From now on nothing can acquire a lock, and waiting calls reject. The `signal` of each lease tells running work to stop;
-   * it can still release its lock. Locks that are still held after `graceMs` are no longer renewed, so their TTL ends them.
+   * it can still release its lock. A running `withLock` is renewed until its work ends, and other locks are left to their TTL.
    *
-   * @param options.graceMs how long to wait for running work, in milliseconds; 0 by default
+   * @param options.graceMs how long to wait for running work, in milliseconds. After that, no lock is renewed any more
    */
   async close(options: { graceMs?: number } = {}): Promise<void> {
-    const { graceMs = 0 } = options;
-    checkMs('graceMs', graceMs, 0, Infinity);
+    const { graceMs } = options;
+    if (graceMs !== undefined) checkMs('graceMs', graceMs, 0, Infinity);
     this.#closed = true;
     for (const close of this.#pendingAcquires.items()) close();
     for (const lease of this.#leases.items()) lease.abort(new LocksClosedError(lease.owned.key));
     const grace = new AbortController();
     this.#graces.push(grace);
     this.#signalIfIdle();
-    if (graceMs > 0) await sleep(this.#redis.clock, graceMs, grace.signal);
-    for (const lease of this.#leases.items()) lease.stopRenewing();
+    if (graceMs) await sleep(this.#redis.clock, graceMs, grace.signal);
+    for (const lease of this.#leases.items()) {
+      if (graceMs === undefined) lease.stopRenewingAfterWork();
+      else lease.stopRenewing();
+    }
     subscriberOf(this.#redis).closeWhenIdle(0);
   }
 
   #resolveTarget(key: LockKeys, options: CheckedOptions): LockTarget {
+    checkGrantsLeases(this.#redis);
     return resolveTarget(this.#redis, checkKeys(key), options.fence);
   }
 
@@ -314,6 +327,32 @@ export class Locks {
   }
 }
 
+/** Locks without a default `ttlMs`. A call that gives none would throw, so it does not compile. */
+export interface LocksWithoutTtl extends Locks {
+  tryAcquire<Names extends OptionName = OptionName>(
+    key: LockKeys,
+    options: OptionsWithTtl<Names> | undefined,
+  ): Promise<LockLease | null>;
+  acquire<Names extends OptionName = OptionName>(
+    key: LockKeys,
+    options: OptionsWithTtl<Names> | undefined,
+  ): Promise<LockLease>;
+  /** No work has this type: pass options with `ttlMs` before it. */
+  withLock<T>(key: LockKeys, work: Work<T> & { ttlMs: never }): Promise<T>;
+  withLock<T, Names extends OptionName = OptionName>(
+    key: LockKeys,
+    options: OptionsWithTtl<Names>,
+    work: Work<T>,
+  ): Promise<T>;
+  /** Cannot be called. It makes this a subtype of `Locks`, so that `given ?? createLocks(client)` has one callable type. */
+  withLock<T>(key: LockKeys, options: never, work: Work<T>): Promise<T>;
+  resume<Names extends keyof ResumeOptions = keyof ResumeOptions>(
+    key: LockKeys,
+    token: string,
+    options: OptionsWithTtl<Names, OptionsInput<ResumeOptions>> | undefined,
+  ): Promise<LockLease | null>;
+}
+
 /**
  * Creates locks that use your Redis client.
  *
@@ -322,6 +361,13 @@ export class Locks {
  * @param defaults options for all calls; a single call can override them
  * @throws TypeError for any other client; the message says what to pass
  */
+export function createLocks<Names extends OptionName = OptionName>(
+  client: RedisClient,
+  defaults: Pick<OptionsInput, Names> | undefined,
+): 'ttlMs' extends Names ? Locks : LocksWithoutTtl;
+/** Creates locks without default options, so each call has to give a `ttlMs`. */
+export function createLocks(client: RedisClient): LocksWithoutTtl;
+export function createLocks(client: RedisClient, defaults?: OptionsInput): Locks;
 export function createLocks(client: RedisClient, defaults: OptionsInput = {}): Locks {
   const redis = adapterOf(client);
   // The TTL may be missing here if every call gives one.

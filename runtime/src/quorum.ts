@@ -45,6 +45,7 @@ export function quorumOf(nodes: readonly ClientAdapter[]): QuorumAdapter {
     clock: first.clock,
     keyPrefix: first.keyPrefix,
     isCluster: nodes.some(({ isCluster }) => isCluster),
+    leaseRefusal: nodes.find(({ leaseRefusal }) => leaseRefusal)?.leaseRefusal,
     nodes,
     isClosed: () => nodes.filter((node) => !node.isClosed()).length < majorityOf(nodes.length),
     connection: () => {

@@ -23,7 +23,7 @@ export async function runWork<T>(hold: Hold, work: Work<T>, observe: Observe, is
     await leaveHold(hold);
     throw error;
   }
-  // A borrower cannot end the lease itself, so any end, such as a `resume` with `rotate`, left its work unprotected.
+  // A borrower cannot end the lease itself, so any end, such as a `resume`, left its work unprotected.
   const loss = hold.isBorrowed ? hold.state.endReason : hold.state.loss;
   // After the deadline Redis may still have the key. It is released, but the caller does not wait for that.
   const releasing = leaveHold(hold);
@@ -36,6 +36,7 @@ export async function runWork<T>(hold: Hold, work: Work<T>, observe: Observe, is
 function leaveHold({ state, lease, isBorrowed }: Hold): Promise<ReleaseOutcome> | null {
   if (isBorrowed) {
     state.borrowers -= 1;
+    if (state.isStopDeferred) state.stopRenewingAfterWork();
     return state.borrowers === 0 && state.isReleaseDeferred ? new LockLease(state).release() : null;
   }
   state.calls -= 1;

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
-import { startFaultProxy } from 'lockproof/testing';
-import { expect, onTestFinished, test } from 'vitest';
+import { InMemoryRedis, startFaultProxy } from 'lockproof/testing';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { ownRedis } from '../support/redis.js';
 import { until } from '../support/until.js';
 
@@ -34,6 +34,64 @@ test('work that ends after close() releases its lock', async () => {
   finish();
   expect(await work).toBe('done');
   expect(await redis.exists('job')).toBe(0);
+});
+
+describe('work that ignores its signal', () => {
+  const ttlMs = 3_000;
+
+  async function setUp(isBorrowed: boolean) {
+    const store = new InMemoryRedis();
+    const locks = createLocks(store, { ttlMs, renew: true });
+    const reentrant = isBorrowed && (await locks.acquire('job'));
+    let finish: () => void = () => undefined;
+    const work = locks.withLock(
+      'job',
+      { reentrant },
+      () => new Promise<void>((resolve) => (finish = resolve)),
+    );
+    await locks.acquire('plain');
+    await store.clock.advance(0);
+    return { store, locks, work, finish };
+  }
+
+  test.each([false, true])(
+    'keeps its lock after close() until it ends (borrowed: %s)',
+    async (isBorrowed) => {
+      const { store, locks, work, finish } = await setUp(isBorrowed);
+      await locks.close();
+      await store.clock.advance(5 * ttlMs);
+      expect(await store.keys()).toEqual(['job']);
+      finish();
+      await work;
+      await store.clock.advance(ttlMs);
+      expect(await store.keys()).toEqual([]);
+    },
+  );
+
+  test.each([0, 10_000])('loses it after a graceMs of %i', async (graceMs) => {
+    const { store, locks, work, finish } = await setUp(false);
+    const closing = locks.close({ graceMs });
+    await store.clock.advance(graceMs + 2 * ttlMs);
+    await closing;
+    expect(await store.keys()).toEqual([]);
+    finish();
+    await expect(work).rejects.toMatchObject({ code: 'LOCKPROOF_LOST' });
+  });
+
+  test('never starts without renewal, whenever close() comes', async () => {
+    const ends = new Set<string>();
+    for (let ticks = 0; ticks < 40; ticks++) {
+      const store = new InMemoryRedis();
+      const locks = createLocks(store, { ttlMs });
+      const work = locks
+        .withLock('job', () => store.clock.advance(2 * ttlMs).then(() => 'done'))
+        .catch((error: unknown) => (error as { code: string }).code);
+      for (let tick = 0; tick < ticks; tick++) await Promise.resolve();
+      await locks.close();
+      ends.add(await work);
+    }
+    expect([...ends]).toEqual(['LOCKPROOF_CLOSED', 'done']);
+  });
 });
 
 test.each(['waited', 'still wait'])('close() ends the connection of requests that %s', async (what) => {

@@ -1,17 +1,26 @@
 /** The failover clients of node-redis 6.4, which forward each command to one of several databases. */
-import { acquireLease, withLock, type RedisClient } from 'lockproof';
+import {
+  createLocks,
+  keepLease,
+  releaseLease,
+  renewLease,
+  trackLease,
+  withLock,
+  type RedisClient,
+} from 'lockproof';
 import * as redis6 from 'redis';
 import { expect, onTestFinished, test } from 'vitest';
-import { hear } from '../support/hear.js';
 import { ownRedis } from '../support/redis.js';
 import { SENTINEL_GROUP, startTopology, type TopologyName } from '../support/topologies.js';
-import { until } from '../support/until.js';
-import { collectWarnings } from '../support/warnings.js';
 
 const [east, west] = await Promise.all([ownRedis(), ownRedis()]);
 const keyPrefix = 'shop:';
 const healthCheck = { numProbes: 1 };
 const OPTIONS = { ttlMs: 60_000, fence: true };
+const REFUSAL = {
+  code: 'LOCKPROOF_ARGUMENT',
+  message: expect.stringContaining('pass a client of one database') as string,
+};
 
 interface Client {
   on(event: 'error', listener: () => void): unknown;
@@ -67,8 +76,7 @@ test.each<[string, TopologyName, (url: string) => Created]>([
     (url): Created =>
       redis6.createMultiDbSentinel({ databases: [{ options: sentinelOf(new URL(url)) }], healthCheck }),
   ],
-])('a failover %s warns once, and has the keys of a plain client', async (_kind, name, create) => {
-  const warnings = collectWarnings();
+])('a failover %s gives no lease, but renews and releases by token', async (_kind, name, create) => {
   const topology = await startTopology[name]('Redis 7.0');
   const admin = topology.connect();
   onTestFinished(async () => {
@@ -77,52 +85,26 @@ test.each<[string, TopologyName, (url: string) => Created]>([
   });
   const client = await open(create(topology.url).client);
   for (const view of [client, client.withTypeMapping({})]) {
-    const fence = await withLock(view, 'stock', OPTIONS, (lease) => lease.fence);
-    expect(await admin.hget('shop:stock{shop:stock}:fence', 'fence')).toBe(String(fence));
+    const locks = createLocks(view, OPTIONS);
+    await admin.set('shop:stock', 'mine', 'PX', 10_000);
+    await expect(locks.withLock('free', () => undefined)).rejects.toMatchObject(REFUSAL);
+    await expect(locks.tryAcquire('free')).rejects.toMatchObject(REFUSAL);
+    await expect(locks.resume('stock', 'mine')).rejects.toMatchObject(REFUSAL);
+    trackLease(view, 'stock', 'mine', 10_000);
+    expect(() => keepLease('mine', 'stock')).toThrow(expect.objectContaining(REFUSAL));
+    expect(await renewLease(view, 'stock', 'mine', 60_000)).toBe(true);
+    expect(await releaseLease(view, 'stock', 'mine')).toEqual({ released: true });
+    expect(await admin.exists('shop:stock')).toBe(0);
+    expect(await admin.exists('shop:free')).toBe(0);
   }
-  expect(warnings).toEqual([expect.stringContaining('one holder on each database')]);
 });
 
-test('a plain client does not warn', async () => {
-  const warnings = collectWarnings();
-  await withLock(
-    await open(redis6.createClient({ url: east.server.url })),
-    'plain',
-    OPTIONS,
-    () => undefined,
+test('a quorum with a failover client gives no lease, and a plain client does', async () => {
+  const options = { url: east.server.url };
+  const { client } = redis6.createMultiDbClient({ databases: [{ options }], healthCheck });
+  const quorum = [east.redis, west.redis, await open(client)];
+  await expect(withLock(quorum, 'plain', OPTIONS, () => 'done')).rejects.toMatchObject(REFUSAL);
+  expect(await withLock(await open(redis6.createClient(options)), 'plain', OPTIONS, () => 'done')).toBe(
+    'done',
   );
-  expect(warnings).toEqual([]);
-});
-
-async function openBoth() {
-  collectWarnings();
-  const { client, controller } = redis6.createMultiDbClient({
-    databases: [
-      { id: 'east', weight: 1, options: { url: east.server.url, keyPrefix: 'east:' } },
-      { id: 'west', weight: 0.5, options: { url: west.server.url, keyPrefix: 'west:' } },
-    ],
-    healthCheck,
-  });
-  return { client: await open(client), failOver: () => controller.setActiveDatabase('west') };
-}
-
-test('after a failover, a lease is lost, and the keys are those of the new database', async () => {
-  hear('lost');
-  const { client, failOver } = await openBoth();
-  const lease = await acquireLease(client, 'payout', OPTIONS);
-  await failOver();
-  expect(await lease.renew()).toBe(false);
-  await withLock(client, 'payout', OPTIONS, () => undefined);
-  expect(await west.redis.keys('*payout*')).toEqual(['west:payout{west:payout}:fence']);
-});
-
-test('a waiter follows a failover', async () => {
-  const { client, failOver } = await openBoth();
-  const options = { ttlMs: 1_800_000, waitMs: 1_800_000 };
-  const holder = await acquireLease(east.redis, 'east:report', options);
-  const waiting = acquireLease(client, 'report', options);
-  await until('it waits', async () => (await east.redis.keys('east:report*queue')).length > 0);
-  await failOver();
-  expect(await (await waiting).release()).toEqual({ released: true });
-  await holder.release();
 });

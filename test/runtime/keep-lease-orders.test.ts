@@ -11,13 +11,10 @@ const KEYS = ['a', 'b', 'c', 'd'];
 const RUNS = { seed: Number(process.env.SEED ?? 1), numRuns: process.env.FULL ? 20_000 : 1_000 };
 
 interface Caller {
-  /** How it calls `keepLease`, if at all. */
-  keeps: 'without key' | 'with key' | 'never';
+  /** Whether it calls `keepLease`. */
+  keeps: boolean;
   phase: 'tracked' | 'granted' | 'working';
   lease?: LockLease | null;
-  /** Another SET was tracked between its own and its `keepLease`. */
-  isOvertaken?: boolean;
-  hasReleasedByToken?: boolean;
 }
 
 /** Each key has one caller at a time, as `trackLease` demands. */
@@ -35,7 +32,6 @@ class Run {
       // A key that still has the token was left to expire by its last caller.
       if ((await store.get(key)) === token) return;
       trackLease(store, key, token, TTL_MS);
-      for (const other of callers.values()) other.isOvertaken ||= other.phase !== 'working';
       callers.set(key, { keeps, phase: 'tracked' });
     } else if (caller.phase === 'tracked') {
       caller.phase = 'granted';
@@ -43,8 +39,7 @@ class Run {
       else await store.set(key, token, TTL_MS);
     } else if (caller.phase === 'granted') {
       caller.phase = 'working';
-      if (caller.keeps !== 'never')
-        caller.lease = keepLease(token, caller.keeps === 'with key' ? key : undefined);
+      if (caller.keeps) caller.lease = keepLease(token, key);
     }
   }
 
@@ -57,20 +52,10 @@ class Run {
     return (this.callers.get(key)?.phase ?? 'working') !== 'working';
   }
 
-  /** A question to Redis does not overtake the SETs that were sent before it. */
-  async deliverSets(): Promise<void> {
-    for (const [key, { phase, keeps }] of this.callers)
-      if (phase === 'tracked') await this.proceed(key, keeps);
-  }
-
   async finish(key: string, by: 'lease' | 'token' | 'script' | 'expiry', isLastStep: boolean): Promise<void> {
     const { store, token } = this;
     const caller = this.callers.get(key);
     if (caller?.phase !== 'working') return;
-    // This second release makes the same calls as hand-over-hand locking, and the manual states that limit.
-    if (by === 'lease' && caller.keeps === 'without key' && caller.isOvertaken && caller.hasReleasedByToken)
-      return;
-    caller.hasReleasedByToken ||= by === 'token';
     if (isLastStep) this.callers.delete(key);
     if (by === 'token') await releaseLease(store, key, token);
     if (by === 'script' && (await store.get(key)) === token) await store.del(key);
@@ -88,7 +73,7 @@ class Run {
 }
 
 const key = fc.constantFrom(...KEYS);
-const keeps = fc.constantFrom('without key', 'without key', 'with key', 'never');
+const keeps = fc.constantFrom(true, true, true, false);
 const by = fc.constantFrom('lease', 'lease', 'lease', 'token', 'script', 'expiry');
 const step = fc.oneof(
   { weight: 3, arbitrary: fc.record({ type: fc.constantFrom('acquire', 'proceed'), key, keeps }) },
@@ -115,13 +100,11 @@ test("no release removes another caller's key", { timeout: 600_000 }, async () =
       if (next.type === 'acquire' || next.type === 'proceed') {
         await run[next.type](next.key, next.keeps);
       } else if (next.type === 'finish') {
-        await run.deliverSets();
         await run.finish(next.key, next.by, next.isLastStep);
       } else if (next.type === 'time passes') {
         // `keepLease` directly follows the SET.
         if (!KEYS.some((each) => run.isAcquiring(each))) await run.store.clock.advance(0.4 * TTL_MS);
-      } else if (run.callers.get(next.key)?.phase !== 'granted') {
-        // The manual states the limit for a lock that is lost before `keepLease`.
+      } else {
         await (next.type === 'rival takes'
           ? run.store.set(next.key, 'rival', TTL_MS)
           : run.store.del(next.key));

@@ -21,9 +21,20 @@ describe('a token from another process', () => {
     expect(lease?.fence).toBeGreaterThan(first.fence);
     await until('the first lease is over', () => !first.held);
     expect(lease?.held).toBe(true);
-    expect(await redis.get('report')).toBe(first.token);
+    expect(await redis.get('report')).toBe(lease?.token);
     expect(await lease?.release()).toEqual({ released: true });
     expect(await redis.exists('report')).toBe(0);
+  });
+
+  test('makes one holder if it is delivered twice, unless rotation is off', async () => {
+    const first = await scheduler.acquire('twice', { ttlMs: 60_000 });
+    first.letExpire();
+    const kept = await worker.resume('twice', first.token, { rotate: false });
+    expect(kept?.token).toBe(first.token);
+    const lease = await worker.resume('twice', first.token);
+    expect(await worker.resume('twice', first.token)).toBeNull();
+    expect(kept?.held).toBe(false);
+    expect(await lease?.release()).toEqual({ released: true });
   });
 
   test('is null for an expired lock or another holder, and acquires nothing', async () => {
@@ -36,7 +47,7 @@ describe('a token from another process', () => {
     expect(await redis.get('over')).toBe(other.token);
   });
 
-  test('is left to its TTL when its locks are closed meanwhile', async () => {
+  test('does not stay locked when its locks are closed meanwhile', async () => {
     const first = await scheduler.acquire('closing');
     first.letExpire();
     const locks = createLocks(workersRedis, { ttlMs: 3_000 });

@@ -170,8 +170,8 @@ test.each<[string, (lease: LockLease) => Promise<unknown>]>([
   ['a renewal', (lease) => lease.renew()],
   ['a renewal by token', ({ token }) => renewLease(patientClients, key, token, LONG_TTL_MS)],
   ['an exact renewal', ({ token }) => renewLease(patientClients, key, token, LONG_TTL_MS, { exact: true })],
-  ['a resume', ({ token }) => patient.resume(key, token)],
-  ['a resume that rotates', ({ token }) => patient.resume(key, token, { rotate: true })],
+  ['a resume', ({ token }) => patient.resume(key, token, { rotate: false })],
+  ['a resume that rotates', ({ token }) => patient.resume(key, token)],
 ])(
   '%s that finds a loss frees the server that still has the token, and spares the next holder',
   async (_, extend) => {

@@ -81,11 +81,7 @@ const clusterOf = (url: string) => {
   const socket = { connectTimeout: 60_000 };
   return { rootNodes: [{ url, socket }], defaults: { socket } };
 };
-const behindSentinel = (url: string) => ({
-  sentinels: [addressOf(url)],
-  name: SENTINEL_GROUP,
-  failoverDetector: true,
-});
+const behindSentinel = (url: string) => ({ sentinels: [addressOf(url)], name: SENTINEL_GROUP });
 /** By itself it gives up after 250 ms, which a busy machine takes. */
 function glideTo(url: string) {
   const { password, pathname } = new URL(url);
@@ -164,6 +160,12 @@ export const clientKinds: readonly ClientKind[] = [
     library: 'ioredis 6',
     topology: 'Sentinel',
     connect: (url) => ioredis(new ioredis6.Redis(behindSentinel(url))),
+  },
+  {
+    library: 'ioredis 6',
+    topology: 'Sentinel',
+    with: 'failoverDetector',
+    connect: (url) => ioredis(new ioredis6.Redis({ ...behindSentinel(url), failoverDetector: true })),
   },
   { library: 'iovalkey 0.4', topology: one, connect: (url) => ioredis(new iovalkey.Redis(url)) },
   {

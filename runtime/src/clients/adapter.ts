@@ -38,6 +38,8 @@ interface Connection {
   readonly mixesReplies?: boolean;
   /** @internal `connection` shows the resends of the library, in every topology. */
   readonly showsResends?: boolean;
+  /** @internal Why a lease on this client could have two holders, and what to do instead. */
+  readonly leaseRefusal?: string | undefined;
   /** @internal The client rejects a command while it has this many pending. */
   readonly maxPending?: number | undefined;
   /** @internal Returns what a script has to be given to receive the value that the client's SET stores. By default, `stringifyNumber`. */
@@ -55,6 +57,8 @@ export interface ClientAdapter extends Connection {
   ): Promise<unknown>;
   /** @internal Only if `eval` differs from the application's own EVAL, for example by resending. */
   evalOnce?: SendScript;
+  /** @internal For a client that may stay on a former primary: resolves to the reply of the current one, and may send twice for that. */
+  readonly onPrimary?: (send: () => Promise<unknown>) => Promise<unknown>;
   evalSha?: SendScript | undefined;
   /** @internal True while a wrapper is in the way. It may rename keys in EVAL alone, so it gets no EVALSHA, and it may resend commands. */
   isWrapped?(): boolean;

@@ -38,6 +38,11 @@ export function adapterOf(client: unknown): RedisAdapter {
   return getOrCreate(quorums, client, () => quorumOf(client.map(adapterOfOne)));
 }
 
+/** @throws TypeError if a lease on this client could have two holders. Calls by token grant nothing, so they need no such check */
+export function checkGrantsLeases({ leaseRefusal }: RedisAdapter): void {
+  if (leaseRefusal) wrongType(leaseRefusal);
+}
+
 function adapterOfOne(client: unknown): ClientAdapter {
   if (!isObject(client) && typeof client !== 'function') {
     return wrongType(`client must be a Redis client, got ${show(client)}: ${EXPECTED}`);

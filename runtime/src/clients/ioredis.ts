@@ -1,8 +1,8 @@
 /** ioredis 5 and 6 and iovalkey, single and Cluster. The library routes by KEYS[1] and puts its keyPrefix before each key. */
 import type { Writable } from 'node:stream';
 import { systemClock } from '../clock.js';
-import { emitWarning } from '../warnings.js';
 import type { ClientAdapter, ScriptArgument } from './adapter.js';
+import { followSentinels, type SentinelClient } from './sentinel.js';
 import { detectStandIn } from './stand-ins.js';
 
 /** The methods that the runtime calls. */
@@ -12,17 +12,15 @@ export interface IoredisClient {
   evalsha(...args: never[]): unknown;
 }
 
-interface Callable {
+interface Callable extends SentinelClient {
   status?: string;
-  stream?: Writable;
   /** The commands that await a reply. */
   commandQueue?: { length: number };
   isCluster?: boolean;
-  options?: { keyPrefix?: string; sentinels?: unknown[] | null; failoverDetector?: boolean };
+  options?: SentinelClient['options'] & { keyPrefix?: string };
   duplicate(options: object): SubscribingClient | Promise<SubscribingClient>;
   nodes(role: 'master'): Callable[] | Promise<Callable[]>;
   eval(script: string, keys: number, ...rest: ScriptArgument[]): Promise<unknown>;
-  connector?: object;
   /** Present only on a Cluster client. */
   connectionPool?: { getNodes(): Callable[] };
   /** Present only on ioredis-mock. */
@@ -56,7 +54,6 @@ const SUBSCRIBER_OPTIONS = {
 
 export function ioredis(client: IoredisClient): ClientAdapter {
   const callable = client as unknown as Callable;
-  warnIfFailoverUndetected(callable);
   const joinBatch = batchWrites(callable);
   const { connector, connectionPool, shaScripts } = callable;
   const standIn = detectStandIn(client, ['eval', 'evalsha'], 'setnxBuffer');
@@ -72,6 +69,7 @@ export function ioredis(client: IoredisClient): ClientAdapter {
     connection: connectionPool ? countLostNodes(connectionPool) : () => callable.stream,
     showsResends: true,
     isDirect: !callable.isCluster,
+    ...followSentinels(callable),
     ...standIn,
     mayBeMock: !connector && !connectionPool,
     isMock: () => shaScripts !== undefined || standIn.isMock(),
@@ -120,16 +118,6 @@ function countLostNodes(pool: NonNullable<Callable['connectionPool']>): () => nu
     streams = pool.getNodes().map(({ stream }) => (stream?.destroyed ? undefined : stream));
     return lost;
   };
-}
-
-/** In a planned failover the old primary keeps its connections, and confirms renewals until a Sentinel demotes it. */
-function warnIfFailoverUndetected({ options }: Callable): void {
-  if (!options?.sentinels || options.failoverDetector) return;
-  emitWarning(
-    'LOCKPROOF_SENTINEL',
-    'This Sentinel client stays on the old primary for about 10 s after a planned failover, so a lock can have two holders. ' +
-      'Create the client with { failoverDetector: true }.',
-  );
 }
 
 /** Commands per socket write: enough to save system calls, few enough that Redis works in parallel with us. */

@@ -1,7 +1,6 @@
 /** node-redis 4, 5 and 6: client, cluster, pool and sentinel take keys and arguments in one object, strings only. */
 import { systemClock } from '../clock.js';
 import { builtin } from '../node.js';
-import { emitWarning } from '../warnings.js';
 import type { ClientAdapter, ScriptArgument } from './adapter.js';
 import { withResend } from './resend.js';
 import { detectStandIn } from './stand-ins.js';
@@ -45,10 +44,13 @@ interface Callable extends Partial<SingleClient> {
   evalSha(sha: string | Buffer, call: Call): Promise<unknown>;
 }
 
+const FAILOVER_REFUSAL =
+  'a failover client of node-redis picks its database in each process, so a lock could have one holder on each: ' +
+  'pass a client of one database, such as createClient({ url })';
+
 export function nodeRedis(client: NodeRedisClient): ClientAdapter {
   const callable = client as unknown as Callable;
   const failover = callable._mgr;
-  if (failover) warnOfSplit(failover);
   const isCluster = callable.nodeClient !== undefined;
   const needsRoute = isCluster && callable.commandsExecutor !== undefined;
   const sendBy =
@@ -62,6 +64,7 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
     get keyPrefix() {
       return String((failover?.active ?? callable)._self?._keyPrefix ?? '');
     },
+    leaseRefusal: failover && FAILOVER_REFUSAL,
     isClosed: () => callable.isOpen === false,
     ...withResend({ eval: sendBy('eval'), evalSha: sendBy('evalSha') }),
     ...detectStandIn(client, ['eval', 'evalSha'], 'GEOSEARCHSTORE'),
@@ -70,22 +73,9 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
     isCluster,
     mixesReplies: true,
     maxPending: callable.options?.commandsQueueMaxLength,
-    // A pool and a sentinel can't be duplicated, and a subscriber would not follow a failover client to its next database.
-    ...(!failover && (callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),
+    // A pool and a sentinel can't be duplicated.
+    ...((callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),
   };
-}
-
-/** The views of a client, such as a `withAbortSignal()` for each request, share one warning. */
-const warned = new WeakSet<object>();
-
-function warnOfSplit(failover: object): void {
-  if (warned.has(failover)) return;
-  warned.add(failover);
-  emitWarning(
-    'LOCKPROOF_MULTI_DB',
-    'This failover client picks its database in each process, so after a failover a lock can have one holder on each database. ' +
-      'For locks, use a client of one database.',
-  );
 }
 
 /**

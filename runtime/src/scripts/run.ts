@@ -6,7 +6,7 @@ import type { LockTarget } from '../keys.js';
 import { voteOn } from '../quorum.js';
 import { ACQUIRE, NEXT_FENCE, ROTATE } from './index.js';
 import { newCommandId, parseInteger, verifyReply } from './replies.js';
-import type { Script, ScriptTemplate } from './template.js';
+import type { Script, ScriptName, ScriptTemplate } from './template.js';
 
 /** Nothing was sent. */
 export class ClientClosedError extends Error {
@@ -61,13 +61,31 @@ export function runScript(
   const argv = id ? [...args, id] : args;
   const verify = id ? (reply: unknown): unknown => verifyReply(redis, id, reply) : null;
   const isFirstRelease = isRelease && markFirstUse(redis, script);
-  if (sendAs !== 'hash' || script.sha === null || !redis.evalSha || isFirstRelease || redis.isWrapped?.()) {
-    return sendText(redis, script, keys, argv, sendAs).then(verify, recover);
+  const how = isFirstRelease ? asText(sendAs) : sendAs;
+  if (redis.onPrimary && CONFIRMING.includes(script.name))
+    return redis.onPrimary(() => send(redis, script, keys, argv, how, null)).then(verify, recover);
+  return send(redis, script, keys, argv, how, verify, recover);
+}
+
+/** The scripts whose reply lets the caller work. */
+const CONFIRMING: readonly ScriptName[] = ['acquire', 'renew', 'rotate'];
+
+function send(
+  redis: ClientAdapter,
+  script: Script,
+  keys: readonly string[],
+  args: readonly ScriptArgument[],
+  sendAs: SendAs,
+  verify: ((reply: unknown) => unknown) | null,
+  recover?: (error: unknown) => Promise<unknown>,
+): Promise<unknown> {
+  if (sendAs !== 'hash' || script.sha === null || !redis.evalSha || redis.isWrapped?.()) {
+    return sendText(redis, script, keys, args, sendAs).then(verify, recover);
   }
   // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.
-  return redis.evalSha(script.sha, keys, argv).then(verify, (error: unknown) => {
+  return redis.evalSha(script.sha, keys, args).then(verify, (error: unknown) => {
     if (kindOf(error) === 'noScript')
-      return sendText(redis, script, keys, argv, sendAs).then(verify, recover);
+      return sendText(redis, script, keys, args, sendAs).then(verify, recover);
     redactCommand(error);
     if (recover) return recover(error);
     throw error;
