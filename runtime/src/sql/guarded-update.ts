@@ -35,8 +35,8 @@ export interface SqlStatement {
 }
 
 /**
- * The statement of {@link guardedUpdate}, for query builders, ORMs and transactions of one's own. It returns one row with two
- * booleans, `written` and `present`; {@link guardedUpdateOutcome} reads it.
+ * The statement of {@link guardedUpdate}, for query builders, ORMs and transactions of one's own. It returns one row with the
+ * booleans `written`, `present` and `several`; {@link guardedUpdateOutcome} reads it.
  *
  * @returns text with `$1` parameters, and their values
  * @throws TypeError (`LOCKPROOF_ARGUMENT`) that names the argument
@@ -60,9 +60,10 @@ export function guardedUpdateSql(update: GuardedUpdate): SqlStatement {
 
   // The row is locked first: `present` then describes the row as the update found it, not as it was before a concurrent write.
   const text = [
-    `with target as (select 1 from ${target} where ${row} for no key update),`,
-    `written as (update ${target} set ${assignments} where ${row} and coalesce(${guard}, 0) <= ${fenceParameter} returning 1)`,
-    'select exists (select from written) as written, exists (select from target) as present',
+    `with target as (select 1 from ${target} where ${row} limit 2 for no key update),`,
+    `written as (update ${target} set ${assignments} where ${row} and coalesce(${guard}, 0) <= ${fenceParameter}`,
+    'and (select count(*) from target) = 1 returning 1)',
+    'select exists (select from written) as written, count(*) > 0 as present, count(*) > 1 as several from target',
   ].join('\n');
   return { text, values };
 }
@@ -70,13 +71,17 @@ export function guardedUpdateSql(update: GuardedUpdate): SqlStatement {
 /**
  * Reads the rows that {@link guardedUpdateSql}'s statement returned.
  *
- * @throws TypeError (`LOCKPROOF_ARGUMENT`) for rows of another statement
+ * @throws TypeError (`LOCKPROOF_ARGUMENT`) for rows of another statement, or if the key has matched several rows
  */
 export function guardedUpdateOutcome(rows: readonly unknown[]): GuardedUpdateOutcome {
-  const row = rows[0] as { written?: unknown; present?: unknown } | undefined;
+  const row = rows[0] as { written?: unknown; present?: unknown; several?: unknown } | undefined;
   if (typeof row?.written !== 'boolean' || typeof row.present !== 'boolean') {
     return wrongType('rows must be those that the statement of guardedUpdateSql returned');
   }
+  if (row.several === true)
+    return wrongType(
+      'key matches several rows, so nothing was written: give all columns of a primary or unique key',
+    );
   if (row.written) return { written: true };
   return { written: false, reason: row.present ? 'fenced' : 'absent' };
 }
@@ -90,7 +95,7 @@ export function guardedUpdateOutcome(rows: readonly unknown[]): GuardedUpdateOut
  *
  * @param db anything with `query(text, values)`: a `Pool`, `Client` or `PoolClient` of pg
  * @returns the outcome; `fenced` is a lost lease: stop, and write nothing more
- * @throws TypeError (`LOCKPROOF_ARGUMENT`) that names the argument; the database's own errors as they are
+ * @throws TypeError (`LOCKPROOF_ARGUMENT`) that names the argument, also if the key matches several rows; the database's own errors as they are
  */
 export async function guardedUpdate(db: Queryable, update: GuardedUpdate): Promise<GuardedUpdateOutcome> {
   const { text, values } = guardedUpdateSql(update);

@@ -59,6 +59,18 @@ describe('one writer', () => {
     expect(await row()).toEqual({ units: 9, fence: String(fence) });
   });
 
+  test('a key that matches several rows writes none, even if only one of them is not fenced', async () => {
+    await pool.query("insert into stock (id, units, note, fence) values (6, 20, 'first', 9)");
+    for (const fence of [5n, 10n]) {
+      const writing = guardedUpdate(pool, { ...update(fence, 1), key: { note: 'first' } });
+      await expect(writing).rejects.toThrow(/key matches several rows, so nothing was written/);
+    }
+    expect((await pool.query('select units from stock order by id')).rows).toEqual([
+      { units: 10 },
+      { units: 20 },
+    ]);
+  });
+
   test('a row whose fence is NULL has no holder yet', async () => {
     await pool.query('alter table stock alter fence drop not null');
     await pool.query('update stock set fence = null');
