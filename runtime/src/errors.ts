@@ -51,8 +51,7 @@ export class LeaseLostError extends LockError {
   readonly reason: LossCause | 'released';
   /** How long the process had been paused when it noticed the loss, in milliseconds. */
   readonly stalledMs: number;
-  /** The result of the work, if it finished after the lock was lost. */
-  readonly result?: unknown;
+  #result: unknown;
 
   constructor(key: string, reason: LossCause | 'released', { detail = '', stalledMs = 0 } = {}) {
     const paused = `the process was paused for ${String(Math.round(stalledMs))} ms`;
@@ -63,11 +62,17 @@ export class LeaseLostError extends LockError {
     this.stalledMs = stalledMs;
   }
 
+  /** The result of the work, if it finished after the lock was lost. It may hold secrets, so logs and JSON do not show it. */
+  get result(): unknown {
+    return this.#result;
+  }
+
   /** Copies this error and adds the result of the work. */
   withResult(result: unknown): LeaseLostError {
     const error = new LeaseLostError(this.key, this.reason, { stalledMs: this.stalledMs });
     error.message = this.message;
-    return Object.assign(error, { result, cause: this });
+    error.#result = result;
+    return Object.assign(error, { cause: this });
   }
 }
 

@@ -6,8 +6,16 @@ import { emitWarning, WARNING_INTERVAL_MS } from './warnings.js';
 /** Subscribe with `node:diagnostics_channel`: each message is a {@link Lost}. */
 export const LOST_CHANNEL = channelOf('lost');
 
+/** A UUID, a long word with a digit, or a number. */
+const ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\b(?=[a-z]*\d)[a-z\d]{16,}|\d+/gi;
+/** Ids may also be names, so the patterns are limited too: for each first segment, and in all. */
+const MAX_PATTERNS_PER_PREFIX = 10;
+const MAX_PATTERNS = 50;
+
 let losses = 0;
-let warnedAt = -Infinity;
+/** The patterns that were named since `windowStart`. */
+const named = new Set<string>();
+let windowStart = -Infinity;
 
 /** Publishes an event. A loss without a subscriber emits a process warning. */
 export function announce(event: LockEvent): void {
@@ -15,11 +23,28 @@ export function announce(event: LockEvent): void {
   if (!publish(event) && event.type === 'lost') warn(event);
 }
 
+/** Returns the keys for which a warning about `key` stands. Beyond a limit, that is a wider pattern. */
+function patternOf(key: string): string {
+  const pattern = key.replace(ID, '*');
+  if (named.has(pattern)) return pattern;
+  if (named.size >= MAX_PATTERNS) return '*';
+  const prefix = /^[^:/|]*[:/|]/.exec(pattern)?.[0];
+  if (prefix === undefined) return pattern;
+  const siblings = [...named].filter((other) => other.startsWith(prefix));
+  return siblings.length < MAX_PATTERNS_PER_PREFIX ? pattern : `${prefix}*`;
+}
+
 function warn({ key, reason, at }: Lost): void {
-  if (monotonicMs() - warnedAt < WARNING_INTERVAL_MS) return;
-  warnedAt = monotonicMs();
+  if (monotonicMs() - windowStart >= WARNING_INTERVAL_MS) {
+    windowStart = monotonicMs();
+    named.clear();
+  }
+  const pattern = patternOf(key);
+  if (named.has(pattern)) return;
+  named.add(pattern);
   const message =
     `The lease of "${key}" was lost (${reason}, found at the ${at}); ${String(losses)} lost so far. ` +
-    `Another holder may have worked at the same time. Subscribe to the diagnostics channel "${LOST_CHANNEL}" to receive every loss.`;
+    `Another holder may have worked at the same time. Losses of "${pattern}" are reported once a minute: ` +
+    `subscribe to the diagnostics channel "${LOST_CHANNEL}" to receive every loss.`;
   emitWarning('LOCKPROOF_LOST', message);
 }
