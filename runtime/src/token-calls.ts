@@ -46,11 +46,7 @@ export interface RenewOptions {
 const chooseSendAs = (redis: RedisAdapter, isOwnCommand: boolean): SendAs =>
   isOwnCommand && !('nodes' in redis) ? 'once' : 'text';
 
-type Token = Exclude<StoredToken, null | undefined | false>;
-
-/** @param isOwnCommand the call replaces a command of the application, which may have stored an empty value */
-const isMissing = (token: StoredToken, isOwnCommand: boolean): token is Exclude<StoredToken, Token> =>
-  token === null || token === undefined || token === false || (token === '' && !isOwnCommand);
+const isNullish = (token: StoredToken): token is null | undefined => token === null || token === undefined;
 
 interface AffectedLease {
   lease: LeaseState;
@@ -76,21 +72,26 @@ export function resolveTokenCall<Value extends ScriptArgument>(
 }
 
 /**
- * Resolves a call with the application's token, as its client has stored that.
+ * Resolves a call with the application's token, as its client has stored that. Returns null if there is nothing to send.
  *
- * @param isOwnCommand the call replaces a command of the application, so the client alone judges the key and the token
+ * @param isOwnCommand the call replaces a command of the application, so the client alone judges the key and the token. For example,
+ *   ioredis stores `''` for a header that is missing
  */
 function resolveStoredLock(
   client: RedisClient,
   key: LockKeys,
-  token: Token,
+  token: StoredToken,
   isOwnCommand: boolean,
-): { owned: StoredLock; affected: AffectedLease[] } {
+): { owned: StoredLock; affected: AffectedLease[] } | null {
+  if (token === false || (!isOwnCommand && (isNullish(token) || token === ''))) return null;
   const redis = adapterOf(client);
+  const [member] = membersOf(redis);
+  // A mock would confirm the release of a lock that was refused.
+  if (isNullish(token) && member?.isMock?.()) return null;
   if (!isOwnCommand && toRedisString(token) === null && !ArrayBuffer.isView(token))
     wrongType(`token must be a string, a number or a buffer, got ${typeof token}`);
-  const toArgument = membersOf(redis)[0]?.toArgument ?? stringifyNumber;
-  const stored = typeof token === 'bigint' ? String(token) : toArgument(token);
+  const stored = typeof token === 'bigint' ? String(token) : (member?.toArgument ?? stringifyNumber)(token);
+  if (stored === null) return null;
   if (!isOwnCommand || Array.isArray(key) || toRedisString(key)) return resolveTokenCall(redis, key, stored);
   // No lease can have a key that is empty or no text, so it has no waiters either. It is only handed on to the client.
   const locks = [key as string];
@@ -111,7 +112,7 @@ export function releaseLease(
  * Releases a lock whose token you have stored yourself.
  *
  * @param token the value that the acquire stored. For null, undefined, false or `''`, nothing is sent and the reason is `absent`.
- *   With `throws: true`, `''` is a token like any other
+ *   With `throws: true`, `''` is sent, and so is what your client stores for null and undefined
  * @throws TypeError for wrong arguments
  * @throws your client's error, or LockUnavailableError for a quorum, only with `throws: true`. The lock may stay until its TTL ends
  */
@@ -140,8 +141,9 @@ async function releaseByToken(
   token: StoredToken,
   { throws = false }: ReleaseOptions = {},
 ): Promise<ReleaseOutcome> {
-  if (isMissing(token, throws)) return { released: false, reason: 'absent' };
-  const { owned, affected } = resolveStoredLock(client, key, token, throws);
+  const call = resolveStoredLock(client, key, token, throws);
+  if (!call) return { released: false, reason: 'absent' };
+  const { owned, affected } = call;
   if (affected.some(({ lease }) => lease.deferRelease())) return { released: true };
   const now = owned.redis.clock.now();
   const sendAs = chooseSendAs(owned.redis, throws);
@@ -158,6 +160,8 @@ async function releaseByToken(
   const result = await command;
   if (result.error && sendAs === 'once') throw result.error.cause;
   const reason = lossOf(result.outcome);
+  // A caller without a token may have been refused, and then it had nothing to lose.
+  if (reason && isNullish(token)) return { released: false, reason: 'absent' };
   if (reason && !isTracked) announceLoss(owned, reason, 'release');
   return reportRelease(owned, result, throws);
 }
@@ -177,8 +181,9 @@ export async function renewLease(
   options: RenewOptions = {},
 ): Promise<boolean> {
   const { exact = false } = options;
-  if (isMissing(token, exact)) return false;
-  const { owned, affected } = resolveStoredLock(client, key, token, exact);
+  const call = resolveStoredLock(client, key, token, exact);
+  if (!call) return false;
+  const { owned, affected } = call;
   const sendAs = chooseSendAs(owned.redis, exact);
   const renewal = {
     ttlMs: exact ? checkExactTtl(ttlMs) : checkTtl(ttlMs),
@@ -196,7 +201,8 @@ export async function renewLease(
     throw sendAs === 'once' ? error : new LockUnavailableError(owned.key, 'renew', error);
   });
   if (result === 'renewed') return true;
-  if (affected.every(({ lease }) => lease.isLeftToExpire)) announceLoss(owned, result, 'renewal');
+  if (!isNullish(token) && affected.every(({ lease }) => lease.isLeftToExpire))
+    announceLoss(owned, result, 'renewal');
   return false;
 }
 

@@ -2,6 +2,7 @@
 import { createHook } from 'node:async_hooks';
 import { inspect } from 'node:util';
 import { releaseLease, renewLease, tryAcquireLease, type RedisClient, type StoredToken } from 'lockproof';
+import { answerLockScripts } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { clientKinds, nameOf, type Connected } from '../support/clients.js';
 import { useFaultyRedis } from '../support/faulty-redis.js';
@@ -24,6 +25,8 @@ const TOKENS = {
   'a fraction': 0.1 + 0.2,
   'a number above the safe integers': 2 ** 60,
   NaN,
+  null: null,
+  undefined,
   true: true,
   'a Date': new Date(0),
   'an object': { pid: 7 },
@@ -69,8 +72,8 @@ describe.each(Object.keys(startTopology) as TopologyName[])('%s', (name) => {
       const stored: string[] = [];
       for (const [what, token] of Object.entries(TOKENS)) {
         // The stand-ins for Bun and for Upstash's server store these through ioredis, which the real ones do not.
-        if (kind.library === 'Bun' && token === 2 ** 60) continue;
-        if (kind.overHttp && (token === 2 ** 60 || Number.isNaN(token))) continue;
+        if (kind.library === 'Bun' && (token === null || token === undefined || token === 2 ** 60)) continue;
+        if (kind.overHttp && (token === undefined || token === 2 ** 60 || Number.isNaN(token))) continue;
         try {
           await client.set(key, token);
         } catch {
@@ -109,9 +112,14 @@ describe.each(Object.keys(startTopology) as TopologyName[])('%s', (name) => {
       expect(await releaseLease(client, key, token)).toEqual({ released: true });
     });
 
-    test('records a loss', async () => {
+    test('records a loss, unless the token is missing', async () => {
       const losses = hear('lost');
       await observer.set(fullKey, 'other');
+      for (const token of [null, undefined]) {
+        expect(await releaseLease(client, key, token, { throws: true })).toMatchObject({ reason: 'absent' });
+        expect(await renewLease(client, key, token, 60_000, { exact: true })).toBe(false);
+      }
+      expect(losses).toEqual([]);
       expect(await release(client, key, '')).toEqual({ released: false, reason: 'taken' });
       expect(await renew(client, key, TOKENS['a binary Buffer'])).toBe(false);
       expect(losses).toMatchObject([{ at: 'release' }, { at: 'renewal' }]);
@@ -201,3 +209,10 @@ test.each([new Error('down'), 'a string'])(
     expect(client.eval).toHaveBeenCalledTimes(2);
   },
 );
+
+test("a double's del is not called for the missing token of a refused acquire", async () => {
+  const double = answerLockScripts({ del: vi.fn() });
+  const outcome = await releaseLease(double as unknown as RedisClient, 'job', null, { throws: true });
+  expect(outcome).toEqual({ released: false, reason: 'absent' });
+  expect(double.del).not.toHaveBeenCalled();
+});

@@ -42,8 +42,11 @@ interface Connection {
   readonly leaseRefusal?: string | undefined;
   /** @internal The client rejects a command while it has this many pending. */
   readonly maxPending?: number | undefined;
-  /** @internal Returns what a script has to be given to receive the value that the client's SET stores. By default, `stringifyNumber`. */
-  readonly toArgument?: (token: ScriptArgument) => ScriptArgument;
+  /**
+   * @internal Returns what a script has to be given to receive the value that the client's SET stores, or null if it stores none. By
+   * default, `stringifyNumber`.
+   */
+  readonly toArgument?: (token: ScriptArgument | null | undefined) => ScriptArgument | null;
 }
 
 /** The runtime defines nothing on the user's client. */
@@ -79,9 +82,9 @@ export interface QuorumAdapter extends Connection {
 export const membersOf = (redis: RedisAdapter): readonly ClientAdapter[] =>
   'nodes' in redis ? redis.nodes : [redis];
 
-/** The SET of node-redis stores the digits of a number, but its EVAL refuses one. */
-export const stringifyNumber = (token: ScriptArgument): ScriptArgument =>
-  typeof token === 'number' ? String(token) : token;
+/** The SET of node-redis stores the digits of a number, which its EVAL refuses. It refuses null and undefined, as Bun's does. */
+export const stringifyNumber = (token: ScriptArgument | null | undefined): ScriptArgument | null =>
+  typeof token === 'number' ? String(token) : (token ?? null);
 
 /** The property under which a custom client, such as `InMemoryRedis`, provides its adapter. */
 export const ADAPTER = Symbol.for('lockproof.adapter');

@@ -25,6 +25,8 @@ export function glide(client: GlideClient): ClientAdapter {
     keyPrefix: '',
     isCluster: callable.invokeScriptWithRoute !== undefined,
     isClosed: () => callable.isClosed === true,
+    // The library converts the arguments of all commands alike.
+    toArgument: (token) => token ?? (token === null ? 'null' : 'undefined'),
     ...detectStandIn(client, ['customCommand'], 'configRewrite'),
     ...withResend(byCommand((command, args) => callable.customCommand([command, ...args]))),
   };

@@ -76,7 +76,7 @@ export function ioredis(client: IoredisClient): ClientAdapter {
     eval: (script, keys, args) => callable.eval(script, keys.length, ...keys, ...args),
     evalSha,
     // Versions 5 and 6 write a number above the safe integers differently, so that is left to them.
-    toArgument: (token) => token,
+    toArgument: (token) => token ?? '',
     isCluster: callable.isCluster === true,
     subscribe(channel, onMessage, onEnd) {
       let subscriber: SubscribingClient | undefined;

@@ -4,7 +4,7 @@
  */
 import { systemClock } from '../clock.js';
 import { orUndefined } from '../proxies.js';
-import type { ClientAdapter, ScriptArgument } from './adapter.js';
+import { stringifyNumber, type ClientAdapter, type ScriptArgument } from './adapter.js';
 import { carryKeys } from './node-redis.js';
 import { hasMockFunction } from './stand-ins.js';
 
@@ -70,6 +70,8 @@ export function opaque(client: object): ClientAdapter {
     mixesReplies: true,
     mayBeMock: true,
     isMock: () => hasMockFunction(client, 'eval'),
+    // The client behind the wrapper may be ioredis.
+    toArgument: (token) => stringifyNumber(token) ?? '',
     async eval(script, keys, args) {
       if (known) return await known(invoke, script, keys, args);
       const made = orUndefined(() => invoke('createScript', ''));

@@ -35,7 +35,7 @@ export function upstash(client: UpstashClient): ClientAdapter {
     ...direct,
     eval: (script, keys, args) => (isWrapped() ? callable : direct).eval(script, keys, args),
     evalOnce: (script, keys, args) => callable.eval(script, keys, args),
-    // The library stores objects, buffers included, as JSON.
-    toArgument: (token) => (typeof token === 'object' ? JSON.stringify(token) : token),
+    // The library stores null and objects, buffers included, as JSON.
+    toArgument: (token) => (typeof token === 'object' ? JSON.stringify(token) : (token ?? null)),
   };
 }

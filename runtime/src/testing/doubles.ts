@@ -73,6 +73,9 @@ async function answer(
     )) as string | number | null | undefined;
     if (holder === null || holder === undefined) return absent;
     if (String(holder) !== String(token)) return 0;
+  } else if (token === '') {
+    // The runtime sends this for the missing token of a refused acquire.
+    return absent;
   }
   const reply = await run(double, key, Number(ttlMs));
   return reply === 0 || reply === false ? absent : 1;
