@@ -85,6 +85,26 @@ test.each(['token', 'lease'])('a refused release by %s warns, or throws on reque
   );
 });
 
+test.each([1, 3])(
+  'a release that has failed %i times is retried, but frees no later lock with its token',
+  async (failures) => {
+    collectWarnings();
+    const store = new InMemoryRedis();
+    const adapter = Reflect.get(store, Symbol.for('lockproof.adapter')) as { eval: () => Promise<unknown> };
+    const sent = vi.spyOn(adapter, 'eval');
+    for (let i = 0; i < failures; i++) sent.mockRejectedValueOnce(new Error('down'));
+    await store.set('job', 'job-7', ttlMs);
+    expect(await releaseLease(store, 'job', 'job-7')).toEqual({ released: false, reason: 'unconfirmed' });
+    for (let waitedMs = 0; await store.get('job'); waitedMs += 100) {
+      expect(waitedMs).toBeLessThan(ttlMs / 2);
+      await store.clock.advance(100);
+    }
+    await store.set('job', 'job-7', ttlMs);
+    await store.clock.advance(ttlMs / 2);
+    expect(await store.get('job')).toBe('job-7');
+  },
+);
+
 describe.each([[['a']], [['a', 'b']]])('a lease on %j follows the calls by token', (keys) => {
   async function setUp() {
     const store = new InMemoryRedis();

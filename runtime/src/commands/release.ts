@@ -65,7 +65,7 @@ export async function sendRelease(
       : runRelease(owned, handover, sendAs);
     reply = parseInteger(await withTimeoutUnlessOnce(redis.clock, command, timeoutMs, sendAs));
   } catch (cause) {
-    if (sendAs !== 'once') releaseOrphan(owned);
+    if (sendAs !== 'once') retryRelease(owned);
     const error = new LockUnavailableError(owned.key, 'release', cause);
     return { outcome: { released: false, reason: 'unconfirmed' }, error };
   }
@@ -156,6 +156,23 @@ export function reportRelease(
 const FIRST_RETRY_MS = 500;
 /** The delay doubles up to this, which covers an outage of a minute. */
 const LAST_RETRY_MS = 32_000;
+
+/**
+ * Repeats a failed release in the background. The application may store its own token again in a later acquire, which a needless
+ * repetition would free. So for such a token, each follows the failure of the one before.
+ */
+function retryRelease(owned: StoredLock, delayMs = FIRST_RETRY_MS): void {
+  if (isPackageToken(owned.token)) {
+    releaseOrphan(owned);
+    return;
+  }
+  runWithFallback(owned, RELEASE, [owned.token], 'text').catch(() => {
+    if (delayMs > LAST_RETRY_MS) return;
+    owned.redis.clock.startTimer(delayMs, () => {
+      retryRelease(owned, 2 * delayMs);
+    });
+  });
+}
 
 /**
  * Releases, in the background, a lock that may exist without a lease. It runs at least twice, as the acquire may land late.
