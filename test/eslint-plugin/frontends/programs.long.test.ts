@@ -10,9 +10,9 @@ describe.each([
   ['Job.java', JAVA_PROGRAMS],
   ['job.py', PYTHON_PROGRAMS],
 ])('%s', (file, programs) => {
-  test.each(programs)('$name', async ({ source, fixed }) => {
+  test.each(programs)('$name', async ({ source, fixed, lacksFinally }) => {
     const { files, left } = await fixProject({ 'go.mod': 'module shop\n\ngo 1.21\n', [file]: source });
-    expect(left).toEqual([]);
+    expect(left.map(({ messageId }) => messageId)).toEqual(lacksFinally ? ['throwsLocked'] : []);
     expect(files[file]).toContain(fixed);
   });
 });

@@ -21,7 +21,8 @@ import {
 import { classOf } from '../spares-successor/two-requests/lifetimes.js';
 
 export function checkNestedAcquire(section: Section): void {
-  if (section.skips.has('nestedAcquire')) return;
+  // A process campaigns again and again, and a refusal only tells it that there is a leader.
+  if (section.skips.has('nestedAcquire') || section.lifetime === 'leadership') return;
   const { keyState, uses, release, baselineTrace } = section;
   const inherited = findCallOfMixinBase(section);
   if (inherited) section.restOn('mixinNotFollowed', localSite(locateEvent(inherited)));

@@ -56,6 +56,7 @@ export const JAVA_PROGRAMS: readonly Program[] = [
   },
   {
     name: 'a unique token that the release ignores',
+    lacksFinally: true,
     source: javaJob(`String mine = java.util.UUID.randomUUID().toString();
         ${javaAcquire('mine')}
         work.run();

@@ -9,4 +9,6 @@ export interface Program {
   readonly fixed: string;
   /** True if the race needs an expiry between GET and DEL, which the driver does not arrange. */
   readonly hasNarrowRace?: boolean;
+  /** Set if failing work skips the release. That finding stays after the fix. */
+  readonly lacksFinally?: true;
 }

@@ -25,6 +25,7 @@ export const PYTHON_PROGRAMS: readonly Program[] = [
   },
   {
     name: 'a check with an else branch',
+    lacksFinally: true,
     source: pythonJob(`${pythonAcquire()}
     work()
     if r.get(key) == b"1":
@@ -35,6 +36,7 @@ export const PYTHON_PROGRAMS: readonly Program[] = [
   },
   {
     name: 'a unique token and an early return',
+    lacksFinally: true,
     source: pythonJob(
       `mine = secrets.token_hex()
     ${pythonAcquire('mine')}
@@ -50,6 +52,7 @@ export const PYTHON_PROGRAMS: readonly Program[] = [
   },
   {
     name: 'a second attempt',
+    lacksFinally: true,
     source: pythonJob(`if not r.set(key, "1", nx=True, ex=60):
         if not r.set(key, "1", nx=True, ex=60):
             return
@@ -59,6 +62,7 @@ export const PYTHON_PROGRAMS: readonly Program[] = [
   },
   {
     name: 'SETNX and EXPIRE',
+    lacksFinally: true,
     source: pythonJob(`won = r.setnx(key, 1)
     if won == 0:
         return
@@ -69,6 +73,7 @@ export const PYTHON_PROGRAMS: readonly Program[] = [
   },
   {
     name: 'a renewal, and a variable called uuid',
+    lacksFinally: true,
     source: pythonJob(`uuid = id
     ${pythonAcquire()}
     work()
@@ -79,6 +84,7 @@ export const PYTHON_PROGRAMS: readonly Program[] = [
   },
   {
     name: 'private acquire and release functions',
+    lacksFinally: true,
     source: pythonJob(
       `if _acquire_lock(r, key):
         work()
