@@ -5,6 +5,7 @@ import { callStack, commonCall, entryOf, siteWithin } from '../../explore/call-s
 import { catchAround } from '../../explore/failures.js';
 import { isAfterScan, listChoices, stepIndexOf } from '../../explore/trace-queries.js';
 import type { Trace } from '../../explore/trace.js';
+import { isReleaseName } from '../../knowledge/vocabulary.js';
 import { handlesFailure } from '../../lock/releases.js';
 import { hasEffect, type KeyUse } from '../../lock/uses.js';
 import { listWorkEvents, workUnder } from '../../lock/work.js';
@@ -26,10 +27,46 @@ import {
 } from '../../syntax.js';
 import type { KeyContext } from '../context.js';
 
-/** True if the entry that acquires also releases, and between the two at most repeats its acquire. */
-export const isReleasedWithoutWork = (trace: Trace, lock: KeyState, release: Command): boolean =>
-  stepIndexOf(trace, lock.acquire) === stepIndexOf(trace, release) &&
-  workUnder(lock, trace, release).every(({ kind, site }) => kind === 'command' && site === lock.acquire.site);
+/**
+ * True for a function that only finds out whether the lock is free, or waits until it is: between its acquire and its release, it at
+ * most repeats that acquire. A first example has no real work either, but a log, a sleep or a comment in its place.
+ */
+export function isReleasedWithoutWork(trace: Trace, lock: KeyState, release: Command): boolean {
+  const { acquire } = lock;
+  const isBetween = (index: number): boolean => acquire.eventIndex < index && index <= release.eventIndex;
+  return (
+    stepIndexOf(trace, acquire) === stepIndexOf(trace, release) &&
+    workUnder(lock, trace, release).every(({ kind, site }) => kind === 'command' && site === acquire.site) &&
+    !trace.events.some(({ kind }, index) => kind === 'log' && isBetween(index)) &&
+    !trace.run.delays.some(({ eventIndex }) => isBetween(eventIndex)) &&
+    (!!trace.context.hasThreads || !leavesRoomForWork(lock, release))
+  );
+}
+
+/** True at the top level of a module, for a `try` in front of the release, and for a comment there that is not about releasing. */
+function leavesRoomForWork(lock: KeyState, release: Command): boolean {
+  const request = findRequest(lock, release);
+  if (!request) return false;
+  if (!request.fn) return true;
+  const [start, end] = [siteWithin(request, lock.acquire), siteWithin(request, release)];
+  const around = ancestorsOf(end);
+  const program = around.at(-1);
+  const comments = (program?.type === 'Program' && program.comments) || [];
+  // A comment in the branch of a refused request lies in a statement that has ended before the release.
+  const earlier = around.flatMap((node) => (node.type === 'BlockStatement' ? node.body : []));
+  return (
+    around.some(
+      ({ parent }, depth) => parent?.type === 'TryStatement' && parent.finalizer === around[depth],
+    ) ||
+    comments.some(
+      ({ range: [from, to], value }) =>
+        start.range[1] <= from &&
+        to <= end.range[0] &&
+        !isReleaseName(value) &&
+        !earlier.some(({ range }) => range[0] <= from && to <= range[1] && range[1] <= end.range[0]),
+    )
+  );
+}
 
 /** True if another request than the holder searches for the keys that an owner may still hold. The holder's own search is work. */
 export const isSweep = (trace: Trace, keyState: KeyState, release: Command): boolean =>
