@@ -29,7 +29,7 @@ import { checkLoggedToken } from './spares-successor/logged-token.js';
 import { checkReleaseAfterFailure } from './spares-successor/release-after-failure.js';
 import { checkSharedWatch } from './spares-successor/shared-watch.js';
 import { checkTakeover } from './spares-successor/takeover.js';
-import { checkLoneAcquire, checkUniqueToken } from './spares-successor/unique-token.js';
+import { checkLoneAcquire, checkLoneRelease, checkUniqueToken } from './spares-successor/unique-token.js';
 
 const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkExpiredLease,
@@ -108,5 +108,6 @@ function checkReleaseOnly(key: KeyContext, reason: Evidence | undefined): void {
     if (isKeyKnown || (defect !== 'blindDelete' && defect !== 'blindRenew')) key.report(finding, witness);
     else key.restOn('otherKeys');
   };
-  for (const check of [checkExpiredLease, checkIgnoredLoss, checkSharedWatch]) check({ ...key, report });
+  for (const check of [checkExpiredLease, checkIgnoredLoss, checkSharedWatch, checkLoneRelease])
+    check({ ...key, report });
 }

@@ -97,6 +97,15 @@ interface Compared {
   readonly names: readonly string[];
 }
 
+/** The values that a release expects to find in its key, whether Redis or the client compares them. */
+export function listExpectedValues(release: Command, { baselineTrace, uses }: HeldKey): Value[] {
+  const read = commandsWith(uses, 'read').find((other) => guardsCommand(other, release, baselineTrace));
+  return [
+    ...release.ownerChecks.map(({ offered }) => offered),
+    ...(read ? listCompared(read, baselineTrace).map(({ value }) => value) : []),
+  ];
+}
+
 /** What the reply of a GET is compared with. */
 const listCompared = ({ reply, eventIndex }: Command, { run }: Trace): Compared[] =>
   run.equalityTests.flatMap(({ operands, site, eventIndex: index }) => {

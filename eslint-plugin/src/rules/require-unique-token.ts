@@ -1,3 +1,4 @@
+import { findOwnUses } from '../project/description/uses/index.js';
 import type { OpenFile } from '../project/interfaces.js';
 import { defineRule } from './define-rule.js';
 import { releaseIn } from '../locks/race.js';
@@ -69,8 +70,8 @@ export default defineRule({
   },
   messages: {
     acquireWithoutToken: {
-      en: 'Two requests can store the same value {{value}} in {{key}}, so no release could tell the holders apart. If the key is meant to expire, write `// lockproof: not-a-lock` above it.',
-      zh: '两个请求可能把同一个值 {{value}} 写进 {{key}}，任何释放操作都无法区分持有者。如果该键本来就要自然过期，请在它的上一行写 `// lockproof: not-a-lock`。',
+      en: 'Two requests can store the same value {{value}} in {{key}}, so no release could tell the holders apart. The fix takes a lease and lets it expire; to free it after the work, call `releaseLease` instead. If the key is no lock, write `// lockproof: not-a-lock` above it.',
+      zh: '两个请求可能把同一个值 {{value}} 写进 {{key}}，任何释放操作都无法区分持有者。修复会改用租约并让它自然过期；若要在工作结束后释放，请改为调用 `releaseLease`。如果该键不是锁，请在它的上一行写 `// lockproof: not-a-lock`。',
     },
     fixedValue: {
       en: "Every request stores the same value {{value}} in {{key}}: if request A {{loses}}, its release {{release}} deletes request B's lock.",
@@ -103,7 +104,9 @@ export default defineRule({
       if (problem.messageId === 'acquireWithoutToken' && !options.checkWithoutRelease) continue;
       if (!cause && isReportedInHelper(file, finding)) continue;
       const value = finding.part ?? file.facts().commandOf.get(node)?.value;
-      const written = value ?? argumentsOf(finding.keyState.acquire).value;
+      // Without an acquire in sight, the value is that which the release expects.
+      const expected = lock.acquire ? null : findOwnUses(lock).find(({ command }) => command.call === node);
+      const written = value ?? expected?.value ?? argumentsOf(finding.keyState.acquire).value;
       const release = lock.releases.find(({ call }) => call === releaseIn(finding)) ?? lock.releases[0];
       // On another path, the lock may store something else.
       const { weak } = tokenOf(finding.keyState);

@@ -1,5 +1,8 @@
 /** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
+import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
+import { listExpectedValues } from '../../classify/lone-release.js';
+import { findNamedFunction } from '../../classify/names.js';
 import { comparesToken, creationKind, meetsKey, valueArgument } from '../../explore/commands.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Trace } from '../../explore/trace.js';
@@ -8,7 +11,13 @@ import type { Caveat } from '../../knowledge/basis.js';
 import { isOwnerName } from '../../knowledge/vocabulary.js';
 import { isOfHolder, keyOnPath, listAcquisitions } from '../../lock/key-on-path.js';
 import { containsFreshRandom, isGivenAway, isRecord } from '../../lock/stored-value.js';
-import { hasEffect, isCompareAndDelete, isPartOfAcquire, type KeyUse } from '../../lock/uses.js';
+import {
+  commandsWith,
+  hasEffect,
+  isCompareAndDelete,
+  isPartOfAcquire,
+  type KeyUse,
+} from '../../lock/uses.js';
 import { dependsOnInput, isSpecificPattern, patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
@@ -37,6 +46,25 @@ export function checkLoneAcquire(lock: KeyContext): void {
     !findTokenExemption(lock)
   )
     reportToken(lock, { defect: 'acquireWithoutToken' });
+}
+
+/** Reports a release without an acquire in sight that expects a constant. Every holder has to store that value, so it is no token. */
+export function checkLoneRelease(lock: KeyContext): void {
+  const { keyState, baselineTrace, traces, uses, lifetime, report } = lock;
+  const { hasThreads, crossFile, usageOf } = baselineTrace.context;
+  if (hasThreads || lifetime !== 'section' || fileWithPattern(crossFile?.taken, keyState.pattern)) return;
+  const isOwnAcquire = (held: KeyState): boolean =>
+    !isAcquiredElsewhere(held) && held.pattern === keyState.pattern;
+  if (traces.some(({ server }) => server.acquired.some(isOwnAcquire))) return;
+  for (const release of commandsWith(uses, 'delete')) {
+    // The run of a caller in another file may show the acquire, which then gets the finding.
+    const own = findNamedFunction(release.site);
+    if (!contains(baselineTrace.context.program, release.site) || (own && usageOf?.(own).isRunElsewhere))
+      continue;
+    const [expected, other] = listExpectedValues(release, lock);
+    if (expected?.kind === 'constant' && typeof expected.value === 'string' && expected.value && !other)
+      report({ defect: 'fixedValue', site: release.site });
+  }
 }
 
 /** The other fields of a record may differ for each request, but do not count if the release compares only a fixed one. */
