@@ -25,12 +25,10 @@ const BY_HAND: Text = {
 };
 const DECISION: Text = { en: '; {{reason}}', zh: '；{{reason}}' };
 const RUN: Text = { en: 'Run `{{command}}`', zh: '请运行 `{{command}}`' };
+const REVIEW: Text = { en: '{{run}} and review it. {{doubt}}', zh: '{{run}} 并加以确认：{{doubt}}' };
 const ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
-const NEEDS_REVIEW: Text = { en: 'the fix needs a review', zh: '这项修复需要人工确认' };
 
 const FIX = `${PROGRAM} check --fix`;
-const UNSAFE_FLAG = '--unsafe-fixes';
-const COMMANDS = { safe: FIX, unsafe: `${FIX} ${UNSAFE_FLAG}` };
 
 const inBoth = (write: (language: keyof Text) => string): Text => ({ en: write('en'), zh: write('zh') });
 
@@ -60,10 +58,13 @@ export function withRepair(advice: Text, report: Parameters<typeof summarizeRepa
 }
 
 /** @param fix what `lockproof check` would do about the finding */
-export const adviseOn = (fix: Fix): Text =>
-  fix.kind === 'declined'
-    ? adviseByHand(leavesDecision(fix.reason) ? omitRemedy(fix.message) : undefined)
-    : asEnding(RUN, { command: COMMANDS[fix.kind] });
+export function adviseOn(fix: Fix): Text {
+  if (fix.kind === 'declined')
+    return adviseByHand(leavesDecision(fix.reason) ? omitRemedy(fix.message) : undefined);
+  const [doubt] = fix.changes;
+  if (!doubt) return asEnding(RUN, { command: FIX });
+  return asEnding(REVIEW, { run: { ...RUN, data: { command: `${FIX} --unsafe-fixes` } }, doubt });
+}
 
 interface SplitMessage {
   readonly message: string;
@@ -78,18 +79,19 @@ interface SplitMessage {
 
 /** Separates the advice from a message, for hosts that show it elsewhere. */
 export function splitMessage(text: string): SplitMessage {
-  const whyCommand = text.includes(`--fix ${UNSAFE_FLAG}`) ? NEEDS_REVIEW : REASONS.otherFiles;
   for (const language of LANGUAGES) {
     const decision = `(?:${fill(DECISION[language], { reason: '(?<reason>.*)' })})?`;
     const byHand = fill(BY_HAND[language], { repair: '(?<repair>[^;；]*)', decision });
     // The message may come from another installation, which spells the program differently.
     const run = fill(RUN[language], { command: '[^`]*lockproof check --fix[^`]*' });
-    const ending = fill(ENDING[language], { advice: `(?<advice>${byHand}|${run})` });
+    const review = fill(REVIEW[language], { run: '', doubt: '(?<doubt>.*)' });
+    const ending = fill(ENDING[language], { advice: `(?<advice>${byHand}|${run})(?:${review})?` });
     const {
       message,
       advice,
       repair,
-      reason = (repair ? REASONS.noFixer : whyCommand)[language],
+      doubt,
+      reason = doubt ?? (repair ? REASONS.noFixer : REASONS.otherFiles)[language],
     } = new RegExp(`^(?<message>.*)${ending}$`, 's').exec(text)?.groups ?? {};
     const rule = message && findRuleOf(message, language);
     if (message && advice && rule)
