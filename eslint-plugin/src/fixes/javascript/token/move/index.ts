@@ -40,12 +40,12 @@ import { matchStarts, returnsStoredValue, type Needs } from './starts.js';
 import { matchWidening } from './widening.js';
 import { isNullable, listPasses } from './write.js';
 
-/** How a helper takes a new token: required before or behind its optional parameters, or as an optional input. */
+/** How a helper takes a new token: required, as early as its callers need or behind all other parameters, or as an optional input. */
 type Parameter = 'early' | 'last' | 'optional';
 
 export function planMove(lock: SelectedLock): Move {
   if (lock.request) return planWith('optional', lock);
-  // A token reads best in front of the optional parameters. But it goes last if that could shift the arguments of a call that stays.
+  // A token reads best in front of a callback. But it goes last if that could shift the arguments of a call that stays.
   const move = catchObstacle(() => planWith('early', lock));
   if (move instanceof Obstacle) return planWith('last', lock);
   const { doubts = [] } = move;

@@ -167,7 +167,7 @@ export function matchRequiredInput(
 
 /**
  * A required token goes before a callback, and before the first parameter that a caller may leave out.
- * @param prefersLast true puts it behind all parameters if it can, so that no argument shifts
+ * @param prefersLast true puts it behind all parameters if none is optional, so that no argument shifts
  */
 export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, prefersLast: boolean): Widening {
   const { signatures } = familyOf(fn);
@@ -176,12 +176,13 @@ export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, prefer
   const spread = helper?.callers.find(({ call }) => hasSpreadArgument(call));
   if (spread) decline('spreadArguments', spread.call);
   const counts = calls.map((call) => call.arguments.length);
+  const optional = parameters.findIndex(isOptional);
   const goesLast =
     prefersLast &&
+    optional < 0 &&
     !takesAnyCount(fn) &&
     Math.max(0, ...counts) <= parameters.length &&
     signatures.every((one) => fileOf(one) === fileOf(fn) && parametersOf(one).length === parameters.length);
-  const optional = parameters.findIndex(isOptional);
   const endsInCallback =
     counts.every((count) => count === parameters.length) &&
     calls.some((call) => call.arguments.slice(-1).some(isFunction));
