@@ -36,12 +36,10 @@ import { replace } from '../text/edits.js';
 import { listCaveats } from '../token/caveats.js';
 import { matchDeclaration, writeDeclaration } from '../token/declaration.js';
 import { findOperand } from '../token/move/inputs.js';
-import { isPlainAcquire, writeTryAcquire } from '../token/lease.js';
+import { hasPlainKey, isPlainAcquire, writeTryAcquire } from '../token/lease.js';
 import { TokenPlan } from '../token/plan.js';
 import { bindResult } from '../token/result-binding.js';
 import { selectLock, type SelectedLock } from '../token/selection.js';
-
-const HOW_TO_RELEASE = '// To release the lock, remove the next line, and call releaseLease after the work.';
 
 /** Best first. Only a lease that is left to expire can be safe: the other two leave the release to the user. */
 export function* listLoneAcquireFixes(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {
@@ -63,7 +61,7 @@ const leaveLeaseToExpire: Writer = ({ use }, plan) => {
   const { call } = use;
   const acquire = writeLease(use, plan);
   if (!acquire || replyNode(call).type !== 'AwaitExpression') return null;
-  const writeNext = (name: string): string[] => [HOW_TO_RELEASE, `${name}?.letExpire();`];
+  const writeNext = (name: string): string[] => [`${name}?.letExpire();`];
   bindResult(plan, { call, readers: [], wanted: ['lease', 'lockLease'], writeNext });
   plan.edits.push(...tag('leaseAlone', [replace(call, acquire)]));
   return 'acquireLease';
@@ -103,6 +101,7 @@ function writeLease(use: JavaScriptUse, plan: TokenPlan): string | null {
     ttl && wrappers.length === 0 && isPlainAcquire(use) && unlessDeclined(() => identifyClient(command));
   if (!client) return null;
   plan.caveats.push(...client.doubts);
+  if (!hasPlainKey(use)) plan.caveats.push(caveatAt('keyNotSpelled', use.key));
   if (!ttl.suitsLease) plan.caveats.push(caveatAt('leaseTtl', call));
   if (isErrorHandled(call) || mayRejectUnhandled(call) || findTestOfError(call))
     plan.caveats.push({ change: 'runtimeErrors' });

@@ -25,6 +25,7 @@ import { listSignatureChanges, type Step } from './move/match.js';
 import { findTokenInput } from './move/required.js';
 import { writeMove } from './move/write.js';
 import { type TokenPlan } from './plan.js';
+import { carryInRetriedLease, matchRetriedLock } from './retried-lease.js';
 import type { SelectedLock } from './selection.js';
 
 /** Returns null if it does not reach every command. @throws {Obstacle} */
@@ -110,11 +111,13 @@ function mayAddToken({ sites, reported }: SelectedLock): boolean {
 
 /** A lease keeps its client, is acquired by a script, and has errors of its own. Code that would notice keeps the user's SET. */
 function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
-  const section = mayImportRuntime(fileOf(reported)) ? matchInlineLock(sites) : null;
+  const section = mayImportRuntime(fileOf(reported))
+    ? (matchInlineLock(sites) ?? matchRetriedLock(sites))
+    : null;
   if (
     !section ||
     section.release.isAtomic ||
-    unlessDeclined(() => identifyClient(section.acquire.command))?.certainty !== 'traced' ||
+    unlessDeclined(() => identifyClient(section.acquire.command))?.doubts.length !== 0 ||
     isErrorHandled(section.acquire.call) ||
     findTestOfError(section.acquire.call) ||
     mayBeReplaced(section.acquire.command.receiver ?? reported) ||
@@ -125,5 +128,7 @@ function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
   // The runtime's acquire rejects when Redis stalls, where the SET would have waited.
   if (mayRejectUnhandled(section.acquire.call)) return null;
   // A lease changes the acquire's result, which a plain token leaves as it is.
-  return followsFromKey(section.acquire) ? unlessDeclined(() => carryInLease(section)) : null;
+  return followsFromKey(section.acquire)
+    ? unlessDeclined(() => ('loop' in section ? carryInRetriedLease(section) : carryInLease(section)))
+    : null;
 }

@@ -4,6 +4,7 @@ import { findFailoverClient } from '../../../project/description/premises/client
 import { listExpectedErrors } from '../../../project/description/premises/directives.js';
 import type { Site } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { suitsRuntime } from '../../../project/description/uses/key-operands.js';
 import { deletesAmongOtherWork } from '../../../project/description/uses/roles.js';
 import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
@@ -47,15 +48,10 @@ export interface InlineLock {
 /** A lease that is never released reports a loss, so only a release in `finally` qualifies. */
 export function matchInlineLock(sites: readonly Site[]): InlineLock | null {
   const [acquire, release, another] = sites.map(({ use }) => use);
-  if (acquire?.role !== 'acquire' || release?.role !== 'release' || another) return null;
-  if (sites[0]?.partners[0] !== sites[1] || deletesAmongOtherWork(release.command, release.key)) return null;
+  if (!acquire || !release || another || sites[0]?.partners[0] !== sites[1]) return null;
   const { call } = acquire;
-  const ttl = ttlOf(acquire);
-  if (!ttl?.suitsLease || !isPlainAcquire(acquire)) return null;
-  const isDirect = [acquire, release].every(
-    ({ command, wrappers }) => command.receiver && wrappers.length === 0,
-  );
-  if (!isDirect || clientText(acquire) !== clientText(release)) return null;
+  const ttlMs = matchLeaseTtl(acquire, release);
+  if (!ttlMs) return null;
   const reply = replyNode(call);
   const statement = reply.type === 'AwaitExpression' ? statementStartingWith(reply) : null;
   const test =
@@ -72,17 +68,27 @@ export function matchInlineLock(sites: readonly Site[]): InlineLock | null {
   const work = [nextStatement(test), statementsIn(test.consequent)?.[0]].find(
     (node) => node && contains(node, release.call),
   );
-  if (
-    work?.type !== 'TryStatement' ||
-    outcomeAt(work, call) !== true ||
-    (release.guard && (!release.guard.removable || release.guard.test.node.parent !== release.guard.branch))
-  )
-    return null;
-  const isUnconditional =
-    (release.guard?.branch ?? replyNode(release.call).parent)?.parent === work.finalizer;
-  return isUnconditional && isDropped(release.call)
-    ? { acquire, release, ttlMs: ttl.text, statement, test, work }
+  return work?.type === 'TryStatement' && outcomeAt(work, call) === true && isReleasedInFinally(release, work)
+    ? { acquire, release, ttlMs, statement, test, work }
     : null;
+}
+
+/** The TTL as code. Null unless a lease can take the place of both commands. */
+export function matchLeaseTtl(acquire: JavaScriptUse, release: JavaScriptUse): string | null {
+  if (acquire.role !== 'acquire' || release.role !== 'release') return null;
+  if (deletesAmongOtherWork(release.command, release.key)) return null;
+  const ttl = ttlOf(acquire);
+  if (!ttl?.suitsLease || !isPlainAcquire(acquire) || !hasPlainKey(acquire)) return null;
+  const isDirect = [acquire, release].every(
+    ({ command, wrappers }) => command.receiver && wrappers.length === 0,
+  );
+  return isDirect && clientText(acquire) === clientText(release) ? ttl.text : null;
+}
+
+/** True if the `finally` always releases, and drops the reply. An owner check goes with the command. */
+export function isReleasedInFinally({ call, guard }: JavaScriptUse, work: TSESTree.TryStatement): boolean {
+  if (guard && (!guard.removable || guard.test.node.parent !== guard.branch)) return false;
+  return (guard?.branch ?? replyNode(call).parent)?.parent === work.finalizer && isDropped(call);
 }
 
 /** True for a SET NX that the runtime's acquire can replace without losing an effect, an option, a comment or a type error that is expected. */
@@ -90,8 +96,11 @@ export function isPlainAcquire({ command: { options }, call, key, value }: JavaS
   const hasPlainOptions = options.nx && !options.get && !options.hidden;
   const isPlainCall = !isOptionalChain(call) && sourceOf(call).getCommentsInside(call).length === 0;
   if (listExpectedErrors(fileOf(call), call.range).length > 0 || findFailoverClient(call)) return false;
-  return hasPlainOptions && isPlainCall && hasType(key, 'string', 'number') && !!value && isPure(value);
+  return hasPlainOptions && isPlainCall && suitsRuntime(key) && !!value && isPure(value);
 }
+
+/** True if the key is shown to be one that a lease takes. */
+export const hasPlainKey = ({ key }: JavaScriptUse): boolean => hasType(key, 'string', 'number');
 
 /** True if the old value has no reader but the two commands, so that the lease's own token can take its place. */
 export function isValuePrivate({ acquire, release }: InlineLock): boolean {
