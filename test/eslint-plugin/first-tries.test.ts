@@ -40,3 +40,55 @@ test.each(SNIPPETS.filter(({ rule }) => rule === 'none'))('no rule reports $titl
   // Every text has the name '', so the prefilter selects the file.
   expect(lint(snippet, PROJECT, { clients: [''] })).toEqual([]);
 });
+
+const IMPORTS_RUNTIME = /(?:from |require\()['"]lockproof['"]/;
+/** The runtime takes no callbacks, and the DEL behind a refused script only has to go. */
+const SUITING_RUNTIME = SNIPPETS.filter(
+  ({ rule, title }) =>
+    !['none', 'no-delete-after-lost'].includes(rule) && !/callback|promisified/.test(title),
+);
+const WITHOUT_RUNTIME = dirname(inProject({ ioredis: '^5', redis: '^5' }));
+
+test.each(SUITING_RUNTIME)('without the runtime, a suggestion imports it for $title', (snippet) => {
+  for (const folder of ['', WITHOUT_RUNTIME]) {
+    const reports = lint(snippet, folder);
+    expect(reports.map(({ fix }) => fix?.text).join()).not.toMatch(IMPORTS_RUNTIME);
+    const offers = reports.flatMap(({ suggestions = [] }) => suggestions);
+    expect(offers.find(({ fix }) => IMPORTS_RUNTIME.test(fix.text))?.desc).toContain('needs lockproof');
+  }
+});
+
+test('a text without a file name gets a type for its new parameter', () => {
+  const code = `export const lock = (key: string) => redis.set(\`lock:\${key}\`, '1', 'EX', 60, 'NX');
+export const unlock = (key: string) => redis.del(\`lock:\${key}\`);
+`;
+  const { plugins = {}, rules = {} } = plugin.configs.ci;
+  const [report] = new Linter().verify(code, { plugins, rules, languageOptions: { parser: tsParser } });
+  expect(report?.suggestions?.at(-1)?.fix.text).toContain('unlock = (key: string, token: string)');
+});
+
+const AROUND = (
+  work: string,
+): string => `const FREE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+export async function run(redis) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set('job:lock', token, 'PX', 8000, 'NX'))) {
+    // Someone else has it.
+    return false;
+  }
+  ${work.replace('RELEASE', "await redis.eval(FREE, 1, 'job:lock', token);")}
+  return true;
+}
+`;
+
+test.each([
+  ['a comment', '// The work goes here.\n  RELEASE', 1],
+  ['a log', "console.log('working');\n  RELEASE", 1],
+  ['a sleep', 'await new Promise((done) => setTimeout(done, 100));\n  RELEASE', 1],
+  ['an empty try', 'try {} finally { RELEASE }', 1],
+  ['nothing, as in a probe', 'RELEASE', 0],
+  ['a comment about the release', '// It was free, so release it at once.\n  RELEASE', 0],
+])('an unchecked release behind %s', (title, work, count) => {
+  const reports = lint({ code: AROUND(work), extension: 'js', rule: 'no-unchecked-release', title });
+  expect(reports.map(({ messageId }) => messageId)).toEqual(Array(count).fill('uncheckedRelease'));
+});

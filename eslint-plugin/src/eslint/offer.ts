@@ -2,7 +2,8 @@
 import type { Rule } from 'eslint';
 import { hasTrait, isTokenDefect } from 'lockproof-engine';
 import type { Text } from '../support/text.js';
-import { planFix, planFixes, SUGGESTIONS, type FixRequest } from '../fixes/index.js';
+import { planFix, planFixes, planWithRuntime, SUGGESTIONS, type FixRequest } from '../fixes/index.js';
+import { mayImportRuntime, supportsRuntime } from '../fixes/manifest.js';
 import type { Fix, Rewrite } from '../fixes/result.js';
 import { findParserError } from '../frontends/parse/javascript.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
@@ -49,22 +50,34 @@ export function offerFix(request: FixRequest, sourceCode: object): Offer {
   const plan =
     known ??
     lazy(() => {
-      const fixes = planFixes(request, { singleFile: true }).map((fix) => respectDisableComments(file, fix));
+      const fixes = withRuntimeOffer(request, planFixes(request, { singleFile: true })).map((fix) =>
+        respectDisableComments(file, fix),
+      );
       return { messageId, fixes, offer: describeFixes(request, fixes) };
     });
   if (!known) earlier.push(plan);
   return plan().offer;
 }
 
+/** Adds the fix that the runtime would allow, if the package lacks it and the best fix does without it. */
+function withRuntimeOffer(request: FixRequest, planned: readonly Fix[]): readonly Fix[] {
+  const { file, messageId } = request;
+  const [best] = planned;
+  const hasRuntimeFix = isAboutOwnership(messageId) || messageId === 'uncheckedRelease';
+  if (!hasRuntimeFix || file.language || mayImportRuntime(file) || !supportsRuntime(file)) return planned;
+  if (best?.kind !== 'declined' && best?.needsRuntime.length) return planned;
+  const offer = planWithRuntime(request);
+  return offer.kind === 'unsafe' ? [...planned, offer] : planned;
+}
+
 function describeFixes(request: FixRequest, planned: readonly Fix[]): Offer {
   const { language } = request.file.settings;
   const [best] = planned;
-  if (!best || best.kind === 'declined') return { advice: adviseBeyondFile(request) };
   const suggest = planned
-    .slice(best.kind === 'safe' ? 1 : 0)
+    .slice(best?.kind === 'safe' ? 1 : 0)
     .flatMap((fix) => (fix.kind === 'declined' ? [] : toSuggestion(fix, language)));
   return {
-    ...(best.kind === 'safe' ? { fix: toFixer(best) } : { advice: adviseBeyondFile(request) }),
+    ...(best?.kind === 'safe' ? { fix: toFixer(best) } : { advice: adviseBeyondFile(request) }),
     ...(suggest.length > 0 && { suggest }),
   };
 }

@@ -6,11 +6,13 @@ import { isObject, type JsonFile } from '../workspace/json.js';
 import { manifestsAbove, RUNTIME } from '../workspace/manifests.js';
 import { dependsOn } from '../workspace/packages.js';
 import { matching } from '../workspace/text-facts.js';
+import { isRuntimeOffered } from './runtime-offer.js';
 
 export const supportsRuntime = (file: SourceFile): boolean => oldestNodeMajor(file) >= MIN_NODE_MAJOR;
 
 export const mayImportRuntime = (file: SourceFile): boolean =>
-  (file.settings.addsRuntime || isRuntimeInProduction(file.path)) && supportsRuntime(file);
+  (file.settings.addsRuntime || isRuntimeOffered() || isRuntimeInProduction(file.path)) &&
+  supportsRuntime(file);
 
 /** True if the runtime is installed or about to be, if only for development or for another package of the repository. */
 export const hasRuntime = (file: SourceFile): boolean =>

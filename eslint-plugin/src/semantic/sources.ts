@@ -81,7 +81,12 @@ export const projectOf = (node: Node): Sources => fileOf(node).project;
 export const sourceOf = (node: Node): SourceCode => fileOf(node).sourceCode;
 export const textOf = (node: Node): string => sourceOf(node).getText(node);
 export const spanOf = (node: Node): Span => ({ path: fileOf(node).path, range: node.range });
-export const isTypeScript = (node: Node): boolean => /\.[cm]?tsx?$/.test(fileOf(node).path);
+
+/** A text without a file name, as under `RuleTester`, is TypeScript if it has a type annotation. */
+export function isTypeScript(node: Node): boolean {
+  const { path, sourceCode } = fileOf(node);
+  return /\.\w+$/.test(path) ? /\.[cm]?tsx?$/.test(path) : hasNodeOfType(sourceCode.ast, 'TSTypeAnnotation');
+}
 
 /** The imports of a node's file, unless its settings turn them off. */
 export const importsReach = (node: Node): Reach => (fileOf(node).settings.imports ? IMPORTS : FILE);

@@ -124,7 +124,7 @@ export async function run(key: string, work: () => Promise<void>) {
   if (ok !== 'OK') return;
   try { await work(); } finally { await redis.del(key); }
 }`,
-      errors: blind(5, 1),
+      errors: blind(5, 2),
     },
     {
       name: 'in a promise finally',
@@ -133,7 +133,7 @@ export async function run(key: string, work: () => Promise<void>) {
   if (!(await redis.set(key, crypto.randomUUID(), 'PX', 8000, 'NX'))) return;
   await work().finally(async () => redis.del(key));
 }`,
-      errors: blind(4, 1),
+      errors: blind(4, 2),
     },
     {
       name: 'UNLINK of an array',
@@ -142,7 +142,7 @@ export async function run(key: string, work: () => Promise<void>) {
   if (!(await redis.set(key, crypto.randomUUID(), 'PX', 8000, 'NX'))) return;
   try { await work(); } finally { await redis.unlink([key]); }
 }`,
-      errors: blind(4, 1),
+      errors: blind(4, 2),
     },
     {
       name: 'behind a local boolean',
@@ -154,7 +154,7 @@ export async function run(key: string, work: () => Promise<void>) {
     if (got) await work();
   } finally { if (got) await redis.del(key).catch(() => undefined); }
 }`,
-      errors: blind(7, 1),
+      errors: blind(7, 2),
     },
     {
       name: 'a test that the key exists is no ownership check',
@@ -163,30 +163,30 @@ export async function run(key: string, work: () => Promise<void>) {
   if (!(await redis.set(key, crypto.randomUUID(), 'PX', 8000, 'NX'))) return;
   try { await work(); } finally { if (await redis.get(key)) await redis.del(key); }
 }`,
-      errors: blind(4, 1),
+      errors: blind(4, 2),
     },
     {
       name: 'in a sibling method',
       code: lockClass('async releaseLock(key: string) { await this.redis.del(key); }'),
-      errors: blind(10, 1),
+      errors: blind(10, 2),
     },
     {
       name: 'in a sibling method, as an answer',
       code: lockClass('async releaseLock(key: string) { return (await this.redis.del(key)) > 0; }'),
-      errors: blind(10, 1),
+      errors: blind(10, 2),
     },
     {
       name: 'in a sibling function with a rebuilt key',
       code: nodeRedis(`export async function take(id: string) { return client.set(\`job-lock:\${id}\`, crypto.randomUUID(), { NX: true, PX: 8000 }); }
 export const drop = async (job: string) => { await client.del(\`job-lock:\${job}\`); };`),
-      errors: blind(4, 1),
+      errors: blind(4, 2),
     },
     {
       name: 'in a sibling function with a key builder',
       code: nodeRedis(`const keyOf = (id: string) => \`job-lock:\${id}\`;
 export async function take(id: string) { return client.set(keyOf(id), crypto.randomUUID(), { NX: true, PX: 8000 }); }
 export const drop = async (job: string) => { await client.del(keyOf(job)); };`),
-      errors: blind(5, 1),
+      errors: blind(5, 2),
     },
     {
       name: 'in methods of an object',
@@ -195,7 +195,7 @@ export const locks = {
   async acquire(key: string) { return redis.set(key, crypto.randomUUID(), 'PX', 8000, 'NX'); },
   async release(key: string) { await redis.del(key); },
 };`,
-      errors: blind(4, 1),
+      errors: blind(4, 2),
     },
     {
       name: 'in a closure given to the caller',
@@ -205,7 +205,7 @@ export async function lock(key: string) {
   if ((await redis.set(key, token, 'PX', 8000, 'NX')) !== 'OK') return null;
   return { release: () => void redis.del(key) };
 }`,
-      errors: blind(5, 1),
+      errors: blind(5, 2),
     },
     {
       name: 'mapped over several clients',
@@ -225,7 +225,7 @@ export async function run(key: string, work: () => Promise<void>) {
   if (!ok) return;
   try { await work(); } finally { await (redis as any)?.del(key); }
 }`,
-      errors: blind(5, 1),
+      errors: blind(5, 2),
     },
     {
       name: 'EXISTS then SETEX, with the finally around both',
@@ -270,7 +270,7 @@ export async function pay(id: string, charge: () => Promise<void>) {
     await redis.del(key);
   }
 }`,
-      errors: blind(11, 1),
+      errors: blind(11, 2),
     },
     {
       name: 'names a key that is a template by its pattern',
@@ -279,7 +279,7 @@ export async function pay(id: string, charge: () => Promise<void>) {
         {
           message: /^This deletes `lock:\*` without checking who owns it: .* acquires the lock on line 2, /,
           line: 3,
-          suggestions: 1,
+          suggestions: 2,
         },
       ],
     },

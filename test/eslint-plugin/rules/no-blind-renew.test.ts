@@ -85,19 +85,19 @@ export async function rebuild(key: string, work: () => Promise<void>) {
       code: lock(
         'const beat = setInterval(() => void redis.pexpire(key, 8000), 2000);\n  try { await work(); } finally { clearInterval(beat); }',
       ),
-      errors: [{ ...blind(6)[0], suggestions: 1 }],
+      errors: [{ ...blind(6)[0], suggestions: 2 }],
     },
     {
       name: 'in a sibling method',
       code: "import type { Redis } from 'ioredis';\nexport class Locks {\n  constructor(private redis: Redis) {}\n  async acquire(key: string) { return this.redis.set(key, crypto.randomUUID(), 'PX', 8000, 'NX'); }\n  async extend(key: string) { return (await this.redis.pexpire(key, 8000)) === 1; }\n}",
-      errors: blind(5, 1),
+      errors: blind(5, 2),
     },
     {
       name: 'SET XX',
       code: lock(
         "const beat = setInterval(async () => { await redis.set(key, token, 'XX', 'PX', 8000); }, 2000);\n  try { await work(); } finally { clearInterval(beat); }",
       ),
-      errors: [{ ...blind(6)[0], suggestions: 1 }],
+      errors: [{ ...blind(6)[0], suggestions: 2 }],
     },
     {
       name: 'compared in the client',

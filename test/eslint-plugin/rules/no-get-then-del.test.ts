@@ -107,7 +107,7 @@ export async function releaseLock(key: string, token: string) {
     if (!released) console.warn(\`Lock \${key} expired before release\`);
   }
 }`),
-      errors: compared(4),
+      errors: compared(4, 1),
     },
     {
       name: 'ternary',
@@ -140,7 +140,7 @@ export class Mutex {
   }
 }`,
       // A token from the caller would leave `isMine` comparing the field, so that every release throws.
-      errors: [{ messageId: 'compareInClient', line: 9, suggestions: 0 }],
+      errors: [{ messageId: 'compareInClient', line: 9, suggestions: 1 }],
       output: `import type Redis from 'ioredis';
 
 const RELEASE_LOCK_SCRIPT = \`

@@ -82,42 +82,42 @@ export async function releaseLocksOf(owner: string) {
     }).map(([name, parts]) => ({
       name,
       code: request(parts),
-      errors: [{ ...unchecked(11)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(11)[0], suggestions: 2 }],
     })),
     {
       name: 'a statement',
       code: release('await redis.eval(UNLOCK, 1, key, token);'),
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'void',
       code: release('void redis.eval(UNLOCK, 1, key, token);'),
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'errors only',
       code: release('await redis.eval(UNLOCK, 1, key, token).catch(() => undefined);'),
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'in a promise finally',
       code: release('await work().finally(() => redis.eval(UNLOCK, 1, key, token));'),
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'stored and never read',
       code: release('const freed = await redis.eval(UNLOCK, 1, key, token);'),
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'node-redis',
       code: release('await redis.eval(UNLOCK, { keys: [key], arguments: [token] });'),
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'Upstash',
       code: release('await redis.eval(UNLOCK, [key], [token]);'),
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'a loaded script',
@@ -126,7 +126,7 @@ export async function releaseLock(key: string, token: string) {
   const sha = await redis.scriptLoad(${COMPARE_AND_DELETE});
   await redis.evalSha(sha, { keys: [key], arguments: [token] });
 }`,
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'a custom command',
@@ -135,7 +135,7 @@ redis.defineCommand('unlockIt', { numberOfKeys: 1, lua: ${COMPARE_AND_DELETE} })
 export async function releaseLock(key: string, token: string) {
   await redis.unlockIt(key, token);
 }`,
-      errors: [{ ...unchecked(4)[0], suggestions: 1 }],
+      errors: [{ ...unchecked(4)[0], suggestions: 2 }],
     },
     {
       name: 'a custom command, whose key is a constant of its own: the repair keeps it',
@@ -161,6 +161,16 @@ export async function releaseLock(id: string, token: string) {
   if (!released) {
     console.warn(\`Lock \${key} expired before release\`);
   }
+}`,
+            },
+            {
+              messageId: 'installRuntime',
+              output: `import { Redis } from 'ioredis';
+import { releaseLease } from 'lockproof';
+const redis = new Redis();
+export async function releaseLock(id: string, token: string) {
+  const key = \`order:lock:\${id}\`;
+  await releaseLease(redis, key, token, { throws: true });
 }`,
             },
           ],

@@ -179,13 +179,13 @@ export async function unlock(orderId: string) { await redis.del(\`lock:order:\${
       name: 'upper-case options of node-redis',
       code: nodeRedis(`export async function lock(key: string) { return client.set(key, 'locked', { NX: true, PX: 8000 }); }
 export async function unlock(key: string) { await client.del(key); }`),
-      errors: [reported('fixedValue', 3, 1)],
+      errors: [reported('fixedValue', 3, 2)],
     },
     {
       name: 'condition and expiration of node-redis 5',
       code: nodeRedis(`export async function lock(key: string) { return client.set(key, 'locked', { condition: 'NX', expiration: { type: 'PX', value: 8000 } }); }
 export async function unlock(key: string) { await client.del(key); }`),
-      errors: [reported('fixedValue', 3, 1)],
+      errors: [reported('fixedValue', 3, 2)],
     },
     {
       name: 'lower-case options of Upstash',
@@ -196,7 +196,7 @@ export async function run(key: string, work: () => Promise<void>) {
   if (!(await redis.set(key, 1, { nx: true, ex: 60 }))) return;
   try { await work(); } finally { await redis.del(key); }
 }`,
-      errors: [reported('fixedValue', 4, 1)],
+      errors: [reported('fixedValue', 4, 2)],
     },
     {
       name: 'a promisified client',
@@ -213,13 +213,13 @@ module.exports = { lockRoom, unlockRoom };`,
       name: 'a raw command',
       code: ioredis(`export async function acquireLock(name: string) { return redis.call('SET', \`lock:\${name}\`, 'x', 'NX', 'PX', 8000); }
 export async function releaseLock(name: string) { await redis.call('DEL', \`lock:\${name}\`); }`),
-      errors: [reported('fixedValue', 3, 1)],
+      errors: [reported('fixedValue', 3, 2)],
     },
     {
       name: 'the id of the thing that is locked',
       settings: { lockproof: { fixes: 'suggest-only' } },
       code: locked('orderId'),
-      errors: [{ ...reported('businessValue', 4), suggestions: 1 }],
+      errors: [{ ...reported('businessValue', 4), suggestions: 2 }],
     },
     {
       name: 'one uuid for all locks of a service',

@@ -5,12 +5,14 @@ import { getOrInsert } from '../../support/groups.js';
 import { lazy, once } from '../../support/once.js';
 import type { Text } from '../../support/text.js';
 import type { Node, Span } from '../../support/types.js';
+import { CHANGES } from '../changes.js';
 import { fixerOf } from '../javascript/fixers.js';
 import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { StrategyName } from '../javascript/strategies.js';
 import { REASONS } from '../reasons.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
+import { isRuntimeOffered, withRuntimeOffered } from '../runtime-offer.js';
 import { assessDraft, declineFix, type Assessment } from './assess.js';
 import { withOwnPlanBudget, withPlanBudget } from './budget.js';
 import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
@@ -63,6 +65,15 @@ export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[]
   return [best, ...others.flatMap((one) => (one && !(one instanceof Obstacle) ? one.fix : []))];
 }
 
+/** For a package that lacks the runtime: the best fix that imports it all the same. It edits only the reported file. */
+export function planWithRuntime(request: FixRequest): Fix {
+  const options = { singleFile: true, ignoresOthers: true };
+  const { fix } = runPlan(request, () => withRuntimeOffered(() => chooseFix(request, options)));
+  return fix.kind === 'declined'
+    ? fix
+    : { ...fix, kind: 'unsafe', changes: [CHANGES.addsDependency, ...fix.changes] };
+}
+
 export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix; draft: Draft | null } {
   let unsafe: { fix: Rewrite; draft: Draft } | undefined;
   let hasFaithful = false;
@@ -82,6 +93,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
           ...edit,
         })),
       }));
+    if (isRuntimeOffered() && isDraft(draft) && !suitsOffer(request, draft)) continue;
     // A rewrite may add a finding by dropping a check, which a draft that only narrows the command keeps.
     if (hasFaithful && !(isDraft(draft) && expects(draft, 'narrows'))) continue;
     if (unsafe && !mayImprove(request, draft, unsafe.draft)) continue;
@@ -109,6 +121,9 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   const obstacle = refusalsByRank.find(Boolean) ?? new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
   return { fix: declineFix(request, obstacle), draft: null };
 }
+
+const suitsOffer = (request: FixRequest, draft: Draft): boolean =>
+  !!draft.importsRuntime?.length && !findForeignChange(request, draft, request.file.path);
 
 /** Users see the first refusal of the lowest rank. The strategy is null outside JavaScript, and if none is tried. */
 function rankRefusal(strategy: StrategyName | null, { reason }: Obstacle): 0 | 1 | 2 {

@@ -63,6 +63,8 @@ export interface Check {
   readonly acquires: readonly JavaScriptUse[];
   /** The GET, then the calls that have led to it. */
   readonly calls: readonly Node[];
+  /** False for a hold or a leadership, whose check also turns away those that never had the lock. */
+  readonly isOfSection: boolean;
   /** Searches for the site of `use`. Null unless a request that was refused the lock reaches it too. */
   readonly findRefusedSite: () => Site | null;
 }

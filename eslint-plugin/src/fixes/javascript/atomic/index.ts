@@ -47,6 +47,7 @@ import { recordLossInGuard } from '../command/write/check.js';
 import { writeLossWarning } from '../command/write/loss.js';
 import { listCaveats } from '../token/caveats.js';
 import { TokenPlan } from '../token/plan.js';
+import { mergeChainedCheck } from './chained-check.js';
 import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.js';
 
 /** Null unless the reported call sends a release or renewal behind this GET. */
@@ -76,7 +77,7 @@ export function findCheck(
   const acquires = uses.filter(({ role }) => role === 'acquire');
   const findRefusedSite = (): Site | null =>
     searchSites(file, lock).find((site) => site.call === use.call && isReachedIfRefused(site)) ?? null;
-  return { use, read, uses, acquires, calls, findRefusedSite };
+  return { use, read, uses, acquires, calls, findRefusedSite, isOfSection: lock.lifetime === 'section' };
 }
 
 /** The command that follows the finding's GET on its key, then the calls that have led to it. */
@@ -122,6 +123,7 @@ export function* listCheckFixes(check: Check): Generator<Candidate> {
     yield new Obstacle('optionalCheck', spanOf(check.use.call));
     return;
   }
+  if (check.isOfSection) yield catchObstacle(() => mergeChainedCheck(check));
   for (const nameValue of CHECKED_VALUES)
     // The verifier may see code that depends on the command's error, although no handler is in sight.
     for (const keepsRedisErrors of new Set([isErrorHandled(check.use.call), true])) {

@@ -1,6 +1,9 @@
 /** Makes one release or renewal atomic: matches its form, then writes it. */
+import { outlineScript } from 'lockproof-engine/lua';
 import { isAcquire, usesAt } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { scriptTextOf } from '../../../project/description/uses/roles.js';
+import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
 import type { Node, Span } from '../../../support/types.js';
 import {
@@ -62,7 +65,8 @@ function matchLikeOthers(
   const form = matchCommand(use, token, context);
   if (form.kind !== 'plain' || form.sender.kind !== 'runtime' || token.isLease) return form;
   const sendsScript = (other: JavaScriptUse): boolean => {
-    if (other.isAtomic) return other.command.op === 'script';
+    // A plain release whose reply is dropped has a finding of its own, whose fix calls the runtime.
+    if (other.isAtomic) return other.command.op === 'script' && !isDroppedRelease(other);
     const own = unlessDeclined(() => matchCommand(other, token, context));
     return !!own && (own.kind !== 'plain' || own.sender.kind === 'script' || own.sender.kind === 'local');
   };
@@ -72,6 +76,9 @@ function matchLikeOthers(
   const alike = { ...context, needsScript: 'luaForOtherCommand' } as const;
   return hasScript ? (unlessDeclined(() => matchCommand(use, token, alike)) ?? form) : form;
 }
+
+const isDroppedRelease = ({ call, command }: JavaScriptUse): boolean =>
+  isDropped(call) && !!outlineScript(scriptTextOf(command))?.isCompareAndDelete;
 
 /** The kinds of edit that a form makes besides its comparison. */
 function listTags(form: PlainCommand, use: JavaScriptUse, { all }: LockContext): Tag[] {

@@ -18,6 +18,10 @@ export const LONE_ACQUIRE_CHANGES = {
     en: 'The function now returns a lease or null, and its callers have to release that lease',
     zh: '这个函数现在返回租约或 null，调用方需要释放该租约',
   },
+  unseenScript: {
+    en: 'The script that is replaced could not be read, and must do nothing but compare the token and delete the key',
+    zh: '无法读取被替换的脚本，它必须只是比较令牌并删除该键',
+  },
   tokenUnused: {
     en: 'No release compares the new token yet',
     zh: '目前还没有释放操作会比较这个新令牌',

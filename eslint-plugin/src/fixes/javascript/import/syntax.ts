@@ -1,4 +1,5 @@
 /** Detects a file's module syntax. */
+import { isAbsolute } from 'node:path';
 import { functionAround, nodesOfType, propertyName } from 'lockproof-engine/syntax';
 import { once } from '../../../support/once.js';
 import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
@@ -7,13 +8,17 @@ import { moduleTypeOf } from '../../../workspace/packages.js';
 /** `import =` is TypeScript's own form of CommonJS, the only one that `verbatimModuleSyntax` allows there. */
 export type Syntax = 'import' | 'require' | 'import =';
 
-/** Decides by the file's own syntax, then its extension, then its package, because a linter's `sourceType` is often wrong. */
+/**
+ * Decides by the file's own syntax, then its extension, then its package, because a linter's `sourceType` is often wrong. That counts
+ * only for a text that is no file, as under `RuleTester`.
+ */
 export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax | null {
   const written = writtenSyntax(sourceCode);
   if (written) return written;
   if (filename.endsWith('.cts')) return 'import =';
   if (/\.(?:tsx?|vue|svelte|astro)$/.test(filename)) return 'import';
-  const type = moduleTypeOf(filename) ?? (awaitsAtTopLevel(sourceCode) ? 'module' : null);
+  const declared = isAbsolute(filename) ? null : sourceCode.ast.sourceType;
+  const type = moduleTypeOf(filename) ?? (awaitsAtTopLevel(sourceCode) ? 'module' : declared);
   return type && (type === 'module' ? 'import' : 'require');
 }
 

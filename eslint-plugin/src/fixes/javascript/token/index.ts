@@ -33,6 +33,7 @@ import {
 } from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
 import type { FixRequest } from '../../request.js';
+import { isRuntimeOffered } from '../../runtime-offer.js';
 import type { Title } from '../../titles.js';
 import { cleanUp } from '../clean-up/index.js';
 import { identifyClient } from '../command/client.js';
@@ -78,9 +79,8 @@ export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): G
 export function* fixEachRequest(reported: FixRequest): Generator<Candidate> {
   const draft = (lock: SelectedLock): Candidate => {
     publishSelection(lock);
-    return draftOnce(lock.reported, () =>
-      draftLock(lock, writeMove(planMove(lock), { leavesOldValue: true })),
-    );
+    const write = (): Draft => draftLock(lock, writeMove(planMove(lock), { leavesOldValue: true }));
+    return isRuntimeOffered() ? write() : draftOnce(lock.reported, write);
   };
   for (const lock of selectEachRequest(reported))
     yield lock instanceof Obstacle ? lock : catchObstacle(() => draft(lock));

@@ -75,8 +75,8 @@ export function findComparison(read: JavaScriptUse): Comparison | null {
 }
 
 /**
- * True for a check with an answer of its own for another owner, where callers out of sight give both the acquire and the check their id.
- * Nothing shows that such a caller has ever held the lock.
+ * True for a renewal's check with an answer of its own for another owner, where callers out of sight give both the acquire and the
+ * check their id. Nothing shows that such a caller has ever held the lock.
  */
 export function answersStrangers(
   read: JavaScriptUse,

@@ -279,7 +279,11 @@ function attachGuards(uses: readonly JavaScriptUse[], { lifetime }: FileLock): J
     const guard =
       sameKey
         .map((read) =>
-          findGuard(read, use.call, lifetime !== 'section' || answersStrangers(read, use.call, uses)),
+          findGuard(
+            read,
+            use.call,
+            lifetime !== 'section' || (use.role === 'renew' && answersStrangers(read, use.call, uses)),
+          ),
         )
         .findLast(Boolean) ?? null;
     return guard

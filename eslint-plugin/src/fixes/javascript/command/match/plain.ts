@@ -19,6 +19,7 @@ import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
 import type { LuaNote } from '../lua-notes.js';
 import { storesText } from '../plain-operands.js';
+import { suitsSuppliedClient } from '../supplied-client.js';
 import { stringRef, unquotedTextOf, type TokenRef } from '../token-ref.js';
 import {
   isReachedIfRefused,
@@ -119,6 +120,8 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const sender =
     matchWrapperSender(use, site, token, needsOutcome) ??
     matchSender(use, token, { ...context, throws, isText, servesNonHolders });
+  const isSupplied =
+    sender.kind === 'runtime' && !servesNonHolders && !context.within && suitsSuppliedClient(use);
   const skippable = isSilent ? undefined : reached;
   const held = skippable ? matchHeldFlagAt(skippable) : null;
   const skipped =
@@ -142,7 +145,7 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     held,
     refusedCallers: skippable && !token.isNullable ? matchRefusedCallers(skippable) : [],
     doubts: [
-      ...sender.doubts,
+      ...(isSupplied ? sender.doubts.filter(({ change }) => change !== 'unknownClient') : sender.doubts),
       ...ofTargets,
       ...placement.doubts,
       ...(site && role === 'release' ? findRepeatedRelease(site) : []),
