@@ -122,8 +122,8 @@ test("a level in lockproof.config.json outranks the default of ESLint's preset",
   expect((await checkJson(folder)).findings).toMatchObject([{ severity: 'error' }, { severity: 'warning' }]);
 });
 
-test('a folder in which nothing was checked does not pass the strictest level, but a named test does', async () => {
+test('a folder in which nothing was checked fails, but a named test passes the strictest level', async () => {
   const folder = project(LINTER, { 'exams/test/grade.js': WRONG });
-  expect(await check(folder, '--fail-on', 'undecided')).toMatchObject({ code: 1 });
+  expect(await check(folder)).toMatchObject({ code: 2 });
   expect(await check(folder, 'exams/test/grade.js', '--fail-on', 'undecided')).toMatchObject({ code: 0 });
 });
