@@ -23,7 +23,6 @@ const { metafile } = await build({
   absWorkingDir: here,
   entryPoints: {
     extension: 'src/client/extension.ts',
-    gitignore: 'src/client/scan/gitignore.ts',
     server: 'src/server/main.ts',
     analysis: 'src/server/analysis/worker.ts',
     typescript: 'src/server/analysis/typescript.ts',
@@ -40,7 +39,7 @@ const { metafile } = await build({
   target: 'node20',
   format: 'cjs',
   supported: { 'dynamic-import': false }, // bundles that are loaded late are CommonJS, too
-  external: ['vscode', 'pnpapi', './frontends.js', './gitignore.js'],
+  external: ['vscode', 'pnpapi', './frontends.js'],
   define: { 'process.env.LOCKPROOF_VERSION': JSON.stringify(version) },
   // As they are before the plugin bundles them: tree-sitter has a file of its own for CommonJS.
   alias: {

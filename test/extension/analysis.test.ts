@@ -164,6 +164,50 @@ describe('the configuration', () => {
     expect(await document.diagnostics()).toEqual([]);
   });
 
+  it("accepts ESLint's spellings of a level, and ignores an invalid one", async () => {
+    onTestFinished(() => server.configure({}));
+    const { Error, Warning, Hint } = DiagnosticSeverity;
+    const document = await createWorkspace(server).open('a.js', LOCK);
+    const cases = [
+      [{ [RULE]: 0 }, []],
+      [{ [RULE]: 1 }, [Warning]],
+      [{ [RULE]: 2 }, [Error]],
+      [{ [RULE]: ['off'] }, []],
+      [{ [RULE]: 'warn' }, [Warning]],
+      [{ 'no-blind-release': 'hint' }, [Hint]],
+      [{ [RULE]: 'eror' }, [Error]],
+    ] as const;
+    for (const [rules, expected] of cases) {
+      await server.configure({ rules: rules as never });
+      expect([rules, (await document.diagnostics()).map(({ severity }) => severity)]).toEqual([
+        rules,
+        expected,
+      ]);
+    }
+  });
+
+  it("prefers the user's level to that of lockproof.config.json, also if it is the preset's", async () => {
+    onTestFinished(() => server.configure({}));
+    const { open } = createWorkspace(server, { [CONFIG]: '{ "rules": { "no-blind-release": "warn" } }' });
+    await server.configure({ rules: { [RULE]: 'error' } });
+    expect(await (await open('a.js', LOCK)).diagnostics()).toMatchObject([
+      { severity: DiagnosticSeverity.Error },
+    ]);
+  });
+
+  it('removes the findings that a fix has ended without a save, if files are checked on save', async () => {
+    onTestFinished(() => server.configure({}));
+    await server.configure({ run: 'onSave' });
+    const document = await createWorkspace(server).open('stock.ts');
+    // Opening a document asks for a pull, too.
+    await server.refreshedBy(async () => createWorkspace(server).open('a.js', LOCK));
+    expect(await document.diagnostics()).toHaveLength(2);
+    await server.refreshedBy(async () => {
+      for (const action of await document.fixAll()) await document.apply(action);
+    });
+    expect(await document.diagnostics()).toEqual([]);
+  });
+
   it('declares locks by lockKeys', async () => {
     onTestFinished(() => server.configure({}));
     const text = `${REDIS}export async function seat(id, work) {

@@ -55,6 +55,15 @@ describe('quick fixes', () => {
     expect(change?.changeAnnotations?.fix?.label).toContain(caveats[0]);
   });
 
+  it('keep the first reason in a long title, and show all caveats in a warning', () => {
+    const caveats = ['The TTL changes', 'Update the runbook. '.repeat(8)];
+    const { title, command } = toAction(uri, { ...unsafe, caveats }, client);
+    expect(title).toBe('Unsafe: Add a TTL. The TTL changes… (review its changes first)');
+    expect(command?.arguments).toMatchObject([
+      { message: `Unsafe: Add a TTL. ${caveats.join('. ')}`, isWarning: true },
+    ]);
+  });
+
   it('come once each, safe ones first, before the race and the disable comments', () => {
     const byHand = { title: 'By hand', message: '', links: [] };
     const offers = [[byHand], [unsafe], [safe, unsafe]].map((fixes) => ({

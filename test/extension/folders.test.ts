@@ -1,5 +1,6 @@
+import { extname } from 'node:path';
 import { expect, it } from 'vitest';
-import { folderOf, modelPathOf, pathOf } from '../../extension/src/server/folders.js';
+import { folderOf, isUntitled, modelPathOf, pathOf } from '../../extension/src/server/folders.js';
 
 const folders = ['/home/dev', '/home/dev/shop/api', '/home/dev/shop', '/home/dev/shop/api-old'].map(
   (path) => ({
@@ -19,16 +20,18 @@ it('finds none for a file outside of all folders', () => {
   expect(rootOf('/home/developer/stock.ts')).toBeUndefined();
 });
 
-it('places an untitled document in the first folder', () => {
-  expect(modelPathOf('untitled:1', 'typescriptreact', folders)).toBe('/home/dev/untitled-1.tsx');
+it('places an untitled document outside all folders, also if it is going to be saved in one', () => {
+  const paths = ['untitled:1', 'untitled:/home/dev/a.ts'].map((uri) => modelPathOf(uri, 'typescriptreact'));
+  expect(paths.map((path) => [isUntitled(path), rootOf(path), extname(path)])).toEqual([
+    [true, undefined, '.tsx'],
+    [true, undefined, '.tsx'],
+  ]);
 });
 
 it('puts the cell of a notebook beside it, also in a remote window', () => {
   const cell = 'tmp/a%20b.ipynb#W2s';
-  expect(modelPathOf(`vscode-notebook-cell:/${cell}`, 'typescript', folders)).toBe('/tmp/a b.ipynb-W2s.ts');
-  expect(modelPathOf(`vscode-notebook-cell://host:1/${cell}`, 'javascript', folders)).toBe(
-    '/tmp/a b.ipynb-W2s.js',
-  );
+  expect(modelPathOf(`vscode-notebook-cell:/${cell}`, 'typescript')).toBe('/tmp/a b.ipynb-W2s.ts');
+  expect(modelPathOf(`vscode-notebook-cell://host:1/${cell}`, 'javascript')).toBe('/tmp/a b.ipynb-W2s.js');
 });
 
 it('has no path for an untitled document or an invalid URI', () => {

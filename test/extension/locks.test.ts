@@ -1,16 +1,19 @@
 /** The locks of a scan, and how its results follow the project. */
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import {
   AnnotateRequest,
+  FixWorkspaceRequest,
   ScanFilesNotification,
   ScanRequest,
   ScanUpdateNotification,
   type ScanUpdate,
 } from '../../extension/src/protocol/messages.js';
+import type { Settings } from '../../extension/src/protocol/settings.js';
 import { until } from '../support/until.js';
 import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller, START } from './support/samples.js';
+import { wrongLock } from './support/project.js';
 import { createWorkspace, shareServer } from './support/workspace.js';
 
 const server = await shareServer();
@@ -114,6 +117,108 @@ it('does not pass a lock whose findings are disabled', async () => {
     state: 'inconclusive',
     reason: 'A comment suppresses the finding in mutex.js:6.',
   });
+});
+
+async function configure(settings: Partial<Settings>): Promise<void> {
+  onTestFinished(() => server.configure({}));
+  await connection.sendRequest(ScanRequest, { uris: [] });
+  await server.configure(settings);
+}
+
+const OFF = { 'require-unique-token': 'off', 'no-blind-release': 'off' } as const;
+const GO_LOCK = `package jobs
+
+func Run(ctx context.Context, rdb *redis.Client, token string, work func()) {
+	if ok, _ := rdb.SetNX(ctx, "job:lock", uuid.NewString(), 8*time.Second).Result(); !ok {
+		return
+	}
+	defer rdb.Del(context.Background(), "job:lock")
+	work()
+}
+`;
+
+it.each<[string, Record<string, string>, Partial<Settings>]>([
+  ['the settings', { 'stock.ts': wrongLock }, { rules: OFF }],
+  [
+    'lockproof.config.json',
+    { 'stock.ts': wrongLock, 'lockproof.config.json': JSON.stringify({ rules: OFF }) },
+    {},
+  ],
+  [
+    'a comment',
+    {
+      'stock.ts': `/* eslint lockproof/require-unique-token: 0, lockproof/no-blind-release: 0 */\n${wrongLock}`,
+    },
+    {},
+  ],
+  [
+    'the settings, behind a helper',
+    { 'backup.js': mutexCaller('backup'), 'mutex.js': MUTEX },
+    { rules: OFF },
+  ],
+  ['the settings, in Go', { 'run.go': GO_LOCK }, { rules: OFF }],
+])('calls a wrong lock suppressed whose rules are off in %s', async (_, files, settings) => {
+  await configure(settings);
+  const { locks, open } = await scan(files);
+  expect(locks.map(({ verdict }) => verdict)).toEqual(['suppressed']);
+  const document = await open(Object.keys(files)[0] ?? '');
+  expect(await document.diagnostics()).toEqual([]);
+  expect(server.statusOf(document)?.state).toBe('inconclusive');
+  expect(server.statusOf(document)?.reason).toMatch(
+    /^The finding in \S+ is suppressed, because \S+ is off\.$/,
+  );
+});
+
+it('passes a right lock whose rules are off', async () => {
+  await configure({ rules: OFF });
+  const { locks } = await scan({ 'kv.js': GUARDED_KV, 'payout.js': KV_CALLER });
+  expect(locks).toMatchObject([{ verdict: 'pass', suppressed: [] }]);
+});
+
+it('gives no all-clear to a script whose finding is hidden, and counts that finding', async () => {
+  const script = "return redis.call('del', KEYS[1])\n";
+  const { open, uriOf } = createWorkspace(server, {
+    'unlock.lua': script,
+    'release-lock.lua': `-- lockproof-disable\n${script}`,
+  });
+  expect(await (await open('unlock.lua')).diagnostics()).toHaveLength(1);
+  const document = await open('release-lock.lua');
+  expect(await document.diagnostics()).toEqual([]);
+  expect(server.statusOf(document)?.state).toBe('inconclusive');
+  const result = await connection.sendRequest(ScanRequest, { uris: [uriOf('release-lock.lua')] });
+  expect(result).toMatchObject({ findings: 0, suppressed: 1 });
+});
+
+it('says that nothing was checked while Lockproof is switched off, also for Fix All', async () => {
+  await configure({ enable: false });
+  const reason = 'Lockproof is switched off here.';
+  const { open, ...update } = await scan({ 'mutex.js': MUTEX, 'backup.js': mutexCaller('backup') });
+  expect(update).toMatchObject({ locks: [], hasChecked: false, skipped: [{ reason, count: 2 }] });
+  expect(await connection.sendRequest(FixWorkspaceRequest)).toBeNull();
+  await until('the message', () => server.messages.length > 0);
+  expect(server.messages).toEqual([reason]);
+  const document = await open('mutex.js');
+  await document.diagnostics();
+  expect(server.statusOf(document)).toMatchObject({ state: 'skipped', reason });
+});
+
+it('counts the skipped files by their reason', async () => {
+  await configure({ go: false });
+  const { skipped, hasChecked } = await scan({
+    'lockproof.config.json': '{ "exclude": ["old/"] }',
+    'old/mutex.js': MUTEX,
+    'mutex.test.js': MUTEX,
+    'run.go': GO_LOCK,
+    'plain.js': 'export {};',
+  });
+  expect(hasChecked).toBe(true);
+  expect(skipped).toEqual(
+    expect.arrayContaining([
+      { reason: 'Excluded by lockproof.config.json.', count: 1 },
+      { reason: 'Tests are not checked unless the “tests” setting is on.', count: 1 },
+      { reason: 'Lockproof is switched off here.', count: 1 },
+    ]),
+  );
 });
 
 it('settles an undecided lock with a comment, and replaces that comment later', async () => {

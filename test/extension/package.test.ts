@@ -33,7 +33,6 @@ it('holds the bundles, the licences, and nothing else', () => {
     'dist/eslint-levels.js',
     'dist/extension.js',
     'dist/frontends.js',
-    'dist/gitignore.js',
     `dist/lockproof-${manifest.version}.tgz`,
     ...readdirSync(join(root, 'eslint-plugin/docs/rules'))
       .map((page) => `dist/rules/${page}`)

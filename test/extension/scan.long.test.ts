@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
-import { ScanProgress, ScanRequest, type ScanPart } from '../../extension/src/protocol/messages.js';
+import {
+  ScanProgress,
+  ScanRequest,
+  ScanUpdateNotification,
+  type ScanPart,
+  type ScanUpdate,
+} from '../../extension/src/protocol/messages.js';
 import { until } from '../support/until.js';
 import { LanguageServer } from './support/language-server.js';
 import { createProject, wrongLock, type Project } from './support/project.js';
@@ -82,10 +88,13 @@ it('answers for an open document before it goes on', async () => {
 
 it('stops when it is cancelled, and says what it has found until then', async () => {
   const source = new CancellationTokenSource();
+  const updates: ScanUpdate[] = [];
+  server.connection.onNotification(ScanUpdateNotification, (update) => void updates.push(update));
   const { result } = await scan(uris, source.token, () => {
     source.cancel();
   });
   expect(result.cancelled).toBe(true);
+  expect(updates.at(-1)?.isComplete).toBe(false);
   expect(result.looked).toBeLessThan(FILES);
   await until('the server is free', async () => {
     const document = await server.open(project.folder, 'free.ts', 'typescript', wrongLock);

@@ -21,11 +21,12 @@ import {
   fixFinding,
   fixLocksOfHelper,
   fixWorkspace,
+  reviewFix,
   runOnLock,
 } from './fixes.js';
 import type { Row } from './locks/rows.js';
 import { addRuntime } from './runtime.js';
-import type { WorkspaceScan } from './scan/scan.js';
+import type { WorkspaceScan } from './scan.js';
 import type { Server } from './server.js';
 
 const STATUS_MESSAGE_MS = 5_000;
@@ -50,6 +51,7 @@ export function registerCommands(
     markAsLock: (row?: Row) => annotateLock(server, row, 'lock'),
     markAsNotLock: (row?: Row) => annotateLock(server, row, 'not-a-lock'),
     explain: (explanation: { repair?: RepairByHand }) => explain(server, explanation),
+    reviewFix,
     openExample,
     restartServer: () => server.restart(),
     showOutput: () => {

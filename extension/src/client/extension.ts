@@ -4,7 +4,7 @@ import { registerCommands } from './commands.js';
 import { Findings } from './findings.js';
 import { fixOnSave } from './fix-on-save.js';
 import { RacePanel } from './race/panel.js';
-import { WorkspaceScan } from './scan/scan.js';
+import { WorkspaceScan } from './scan.js';
 import { Server } from './server.js';
 import { showStatus } from './status.js';
 

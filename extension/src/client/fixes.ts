@@ -8,7 +8,9 @@ import {
   window,
   workspace,
   type CancellationToken,
+  type Command,
   type TextDocument,
+  type WorkspaceEdit as EditorEdit,
   type WorkspaceEditMetadata,
 } from 'vscode';
 import {
@@ -112,9 +114,17 @@ export async function chooseFix(server: Server, finding: FindingParams): Promise
 }
 
 async function runAction(client: LanguageClient, action: CodeAction | null): Promise<void> {
-  if (action?.command) await commands.executeCommand(action.command.command, action.command.arguments?.[0]);
-  else await applyFix(client, action?.edit, LIKE_QUICK_FIX);
+  if (action?.command) await runCommand(action.command);
+  if (action?.edit || !action?.command) await applyFix(client, action?.edit, LIKE_QUICK_FIX);
 }
+
+/** For the menu. VS Code would run the command, which shows the caveats, only after the user has accepted the preview. */
+export async function reviewFix(command: Command, edit: EditorEdit): Promise<void> {
+  await runCommand(command);
+  await workspace.applyEdit(edit, LIKE_QUICK_FIX);
+}
+
+const runCommand = ({ command, arguments: values }: Command) => commands.executeCommand(command, values?.[0]);
 
 /** Runs a finding's command from a row of the view. The server answers for open documents only. */
 export async function runOnLock(command: string, row: Row | undefined): Promise<void> {

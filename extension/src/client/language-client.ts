@@ -21,7 +21,7 @@ import {
 } from 'vscode-languageclient/node';
 import { EDITOR_LANGUAGES } from '../protocol/languages.js';
 import type { InitializationOptions } from '../protocol/messages.js';
-import { FIX_FINDING, LOCKPROOF, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.js';
+import { FIX_FINDING, LOCKPROOF, NOT_A_LOCK, REVIEW_FIX, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.js';
 import type { Findings } from './findings.js';
 import { openRulePage, ruleOfPage } from './rule-pages.js';
 
@@ -91,11 +91,12 @@ export function createClient(
         // An extension that shows a finding also fixes it, but only within its file.
         const isDuplicate = (action: Command | CodeAction) =>
           action instanceof CodeAction &&
+          action.kind?.value !== NOT_A_LOCK &&
           action.edit?.size === 1 &&
           action.edit.has(document.uri) &&
           action.diagnostics?.length &&
           !action.diagnostics.some(isShown);
-        return actions.filter((action) => !isDuplicate(action));
+        return actions.filter((action) => !isDuplicate(action)).map(withCommandFirst);
       },
     },
   };
@@ -103,6 +104,12 @@ export function createClient(
   const client = new LanguageClient(LOCKPROOF, 'Lockproof', server, options);
   const restartPolicy = client.createDefaultErrorHandler();
   return client;
+}
+
+function withCommandFirst(action: Command | CodeAction): Command | CodeAction {
+  if (!(action instanceof CodeAction) || !action.edit || !action.command) return action;
+  const command = { command: REVIEW_FIX, title: action.title, arguments: [action.command, action.edit] };
+  return Object.assign(action, { command, edit: undefined });
 }
 
 const isOpen = (uri: Uri): boolean =>

@@ -1,5 +1,13 @@
 /** The language status item: the result for the active document. */
-import { l10n, languages, LanguageStatusSeverity, window, type Command, type Uri } from 'vscode';
+import {
+  l10n,
+  languages,
+  LanguageStatusSeverity,
+  window,
+  workspace,
+  type Command,
+  type TextDocument,
+} from 'vscode';
 import { State } from 'vscode-languageclient/node';
 import type { StatusParams } from '../protocol/messages.js';
 import { LOCKPROOF } from '../protocol/names.js';
@@ -14,7 +22,7 @@ type Label = Partial<typeof DEFAULTS> & { readonly text: string; readonly toolti
 export function showStatus(server: Server, findings: Findings): { dispose(): unknown }[] {
   const item = languages.createLanguageStatusItem(`${LOCKPROOF}.status`, DOCUMENTS);
   item.name = 'Lockproof';
-  const labelOf = (uri: Uri | undefined): Label => {
+  const labelOf = (document: TextDocument | undefined): Label => {
     if (server.client.state === State.Starting) return { text: l10n.t('Starting'), busy: true };
     if (server.client.state !== State.Running)
       return {
@@ -22,8 +30,12 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
         detail: l10n.t('See the output for the reason.'),
         severity: LanguageStatusSeverity.Error,
       };
-    if (!uri) return { text: '' };
+    if (!document) return { text: '' };
+    const { uri, version } = document;
     const status = server.statusOf(uri.toString());
+    const waitsForSave = workspace.getConfiguration(LOCKPROOF, uri).get('run') === 'onSave';
+    if (waitsForSave && status?.state === 'clean' && status.version !== version)
+      return { text: l10n.t('Not checked'), detail: l10n.t('Your edits are checked when you save them.') };
     // The first analysis in a large project takes seconds.
     return status
       ? labelOfDocument(status, findings.hiddenIn(uri))
@@ -31,7 +43,7 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
   };
 
   const update = () => {
-    const { text, tooltip, ...label } = labelOf(window.activeTextEditor?.document.uri);
+    const { text, tooltip, ...label } = labelOf(window.activeTextEditor?.document);
     // The hover lists the items of all extensions, and does not show their names.
     Object.assign(item, DEFAULTS, label, { text: text ? l10n.t('Lockproof: {0}', text) : 'Lockproof' });
     item.command = { ...commandOf(server.client.state), ...(tooltip && { tooltip }) };
@@ -42,6 +54,9 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
     server.onDidChangeState(update),
     server.onDidCheck(update),
     window.onDidChangeActiveTextEditor(update),
+    workspace.onDidChangeTextDocument(({ document }) => {
+      if (document === window.activeTextEditor?.document) update();
+    }),
     languages.onDidChangeDiagnostics(update), // the number of hidden duplicates may have changed
   ];
 }

@@ -44,6 +44,8 @@ export const ANALYSED: ReadonlySet<DocumentState> = new Set(['clean', 'findings'
 
 export interface StatusParams {
   readonly uri: string;
+  /** The version of the text that was checked. */
+  readonly version: number;
   readonly state: DocumentState;
   readonly findings: number;
   readonly ms: number;
@@ -56,6 +58,9 @@ export const StatusNotification = new NotificationType<StatusParams>('lockproof/
 
 /** Client to server: the user now trusts the workspace. */
 export const TrustedNotification = new NotificationType0('lockproof/trusted');
+
+/** Client to server: the URIs of the files to scan. */
+export const ListFilesRequest = new RequestType0<string[], void>('lockproof/listFiles');
 
 export interface ScanParams extends PartialResultParams {
   readonly uris: readonly string[];
@@ -73,13 +78,23 @@ export interface ScannedFile {
   readonly diagnostics: readonly Diagnostic[];
 }
 
+export interface SkippedFiles {
+  /** Localized. */
+  readonly reason: string;
+  readonly count: number;
+}
+
 export interface ScanResult {
+  /** Includes the skipped files. */
   readonly looked: number;
   /** Files with findings. */
   readonly files: number;
   readonly findings: number;
   /** Files that may contain a lock and were not fully checked. */
   readonly unchecked: number;
+  readonly skipped: readonly SkippedFiles[];
+  /** Findings that a comment, an exclusion or the level `off` hides. */
+  readonly suppressed: number;
   readonly ms: number;
   readonly cancelled: boolean;
 }
@@ -116,7 +131,7 @@ export interface HelperDefect extends MainFinding {
 }
 
 export interface LockEntry extends Pick<Lock, 'confidence' | 'lifetime' | 'ttlMs'> {
-  /** `warning`: none of its findings is an error. `suppressed`: disable comments hide all of them. */
+  /** `warning`: none of its findings is an error. `suppressed`: all of them are hidden. */
   readonly verdict: Lock['verdict'] | 'suppressed' | 'warning';
   /** Unique in the window. */
   readonly id: string;
@@ -133,12 +148,16 @@ export interface LockEntry extends Pick<Lock, 'confidence' | 'lifetime' | 'ttlMs
   readonly obligations: readonly ObligationEntry[];
   /** What a pass rests on: runs of two requests, then assumptions. Empty for other verdicts. */
   readonly basis: readonly (Note & { readonly isAssumption: boolean })[];
+  /** The findings that a comment, an exclusion or the level `off` hides. */
+  readonly suppressed: readonly Note[];
   readonly gaps: readonly Note[];
   /** What to do about an undecided lock. */
   readonly advice: string | null;
 }
 
-export interface ObligationEntry extends Pick<ObligationRow, 'name' | 'remedy' | 'status' | 'title'> {
+export interface ObligationEntry extends Pick<ObligationRow, 'name' | 'remedy' | 'title'> {
+  /** `suppressed`: a hidden finding refutes it. */
+  readonly status: ObligationRow['status'] | 'suppressed';
   /** The gaps of an obligation that is not shown, and else its runs and assumptions. */
   readonly notes: LockEntry['basis'];
 }
@@ -149,6 +168,11 @@ export interface ScanUpdate {
   /** All locks: the most severe first. */
   readonly locks: readonly LockEntry[];
   readonly unchecked: readonly Note[];
+  readonly skipped: readonly SkippedFiles[];
+  /** False if every file was skipped or has failed. */
+  readonly hasChecked: boolean;
+  /** False after a cancelled scan, whose `locks` lack those that it has not reached. */
+  readonly isComplete: boolean;
 }
 
 /** Server to client, at the end of a scan and whenever its results change. */

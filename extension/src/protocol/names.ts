@@ -4,6 +4,9 @@ export const LOCKPROOF = 'lockproof';
 /** The code action kind that users name in `editor.codeActionsOnSave`. */
 export const FIX_ALL = 'source.fixAll.lockproof';
 
+/** The kind of the quick fix "Not a lock", which no other extension offers. */
+export const NOT_A_LOCK = 'quickfix.notALock';
+
 /** Commands of the extension. Their arguments are a URI, a position and optionally a finding's id. */
 export const SHOW_RACE = 'lockproof.showRace';
 /** Opens the same panel, with the repair by hand before the race. */
@@ -15,6 +18,9 @@ export const ADD_RUNTIME = 'lockproof.addRuntime';
 
 /** Plans the fixes that the menu has left out, and lets the user choose one. Its argument is the finding's `FindingParams`. */
 export const CHOOSE_FIX = 'lockproof.chooseFix';
+
+/** Runs an action's command, and then applies its edit. Its arguments are those two. */
+export const REVIEW_FIX = 'lockproof.reviewFix';
 
 /** The extension's command "Fix All in File". */
 export const FIX_FILE = 'lockproof.fixAll';

@@ -24,7 +24,18 @@ export interface Setting {
   readonly deprecated?: Text;
 }
 
-const LEVELS: readonly Level[] = ['off', 'hint', 'info', 'warning', 'error'];
+/** The editor's levels, and ESLint's spellings of three of them. */
+export const LEVELS: ReadonlyMap<number | string, Level> = new Map<number | string, Level>([
+  ['off', 'off'],
+  ['hint', 'hint'],
+  ['info', 'info'],
+  ['warning', 'warning'],
+  ['error', 'error'],
+  ['warn', 'warning'],
+  [0, 'off'],
+  [1, 'warning'],
+  [2, 'error'],
+]);
 const NO_RULES: Readonly<Record<string, Level>> = {};
 
 /** Names, or `{ name, key, token }` with the positions of two arguments. */
@@ -40,7 +51,10 @@ export const SETTINGS = {
     description: { en: 'When to check a file.', zh: '何时检查文件。' },
     choices: {
       onType: { en: 'While you type.', zh: '输入时检查。' },
-      onSave: { en: 'When you open or save it.', zh: '打开和保存时检查。' },
+      onSave: {
+        en: 'When you open or save it, and when an edit ends a finding.',
+        zh: '打开、保存，以及修改消除了某个问题时检查。',
+      },
     },
   },
   config: {
@@ -58,10 +72,10 @@ export const SETTINGS = {
   rules: {
     default: NO_RULES,
     description: {
-      en: 'The level of single rules, such as `"lockproof/no-guessed-ttl": "warning"`.',
-      zh: '单独设置某条规则的级别，例如 `"lockproof/no-guessed-ttl": "warning"`。',
+      en: 'The level of single rules, such as `"lockproof/no-guessed-ttl": "warning"`. The levels `0`, `1`, `2` and `"warn"` mean the same as in ESLint.',
+      zh: '单独设置某条规则的级别，例如 `"lockproof/no-guessed-ttl": "warning"`。级别 `0`、`1`、`2` 和 `"warn"` 的含义与 ESLint 相同。',
     },
-    schema: { additionalProperties: { enum: LEVELS } },
+    schema: { additionalProperties: { enum: [...LEVELS.keys()] } },
   },
   useEslintConfig: {
     default: true,

@@ -10,7 +10,7 @@ import {
   type Location,
   type TextDocumentEdit,
 } from 'vscode-languageserver/node';
-import { RaceRequest, type RepairByHand } from '../protocol/messages.js';
+import { RaceRequest } from '../protocol/messages.js';
 import { FIX_ALL, FIX_FILE } from '../protocol/names.js';
 import type { EditorFinding, Offers } from './analysis/types.js';
 import {
@@ -20,8 +20,8 @@ import {
   listQuickFixes,
   toAction,
 } from './answers/code-actions.js';
-import { findingAt, findingsIn, selectFinding } from './answers/diagnostics.js';
-import { explainUnparsed, offerPlanning } from './answers/explanations.js';
+import { findingAt, findingsIn, selectFinding, touches } from './answers/diagnostics.js';
+import { explainUnparsed, offerPlanning, wordFix } from './answers/explanations.js';
 import { createHover } from './answers/hover.js';
 import { fixFile } from './fix-commands.js';
 import { targetToFix, type Report } from './reports.js';
@@ -37,7 +37,11 @@ export function handleFindingRequests(session: Session): void {
   connection.onHover(async ({ textDocument: { uri }, position }, token) => {
     const document = documents.get(uri);
     const finding = document && findingAt(await reports.findingsOf(document, token), position);
-    return finding ? createHover(uri, finding, window, await findRepair(session, uri, finding, token)) : null;
+    if (!finding) return null;
+    const best = await findBestOffer(session, uri, finding, token);
+    const repair = best && 'repair' in best ? best.repair : undefined;
+    const warning = best && 'isSafe' in best && !best.isSafe ? wordFix(best, window.texts) : undefined;
+    return createHover(uri, finding, window, repair, warning);
   });
 
   connection.onRequest(RaceRequest, async (params, token) => {
@@ -67,13 +71,13 @@ export function handleFindingRequests(session: Session): void {
 
 const HOVER_PLAN_MS = 4_000;
 
-/** The repair of a finding whose menu has no fix. A hover waits neither for a long plan nor for a busy thread. */
-async function findRepair(
+/** The first entry of a finding's menu. A hover waits neither for a long plan nor for a busy thread. */
+async function findBestOffer(
   session: Session,
   uri: string,
   { id }: EditorFinding,
   token: CancellationToken,
-): Promise<RepairByHand | undefined> {
+): Promise<Offers['fixes'][number] | undefined> {
   if (session.threads.isOccupied) return undefined;
   const { target, unparsed } = await reportOf(session, uri, token);
   if (!target || unparsed) return undefined;
@@ -88,8 +92,7 @@ async function findRepair(
   );
   const offers = await Promise.race([planning, delay(HOVER_PLAN_MS, null, { ref: false })]);
   source.cancel();
-  const [best] = offers?.fixes ?? [];
-  return best && 'repair' in best ? best.repair : undefined;
+  return offers?.fixes[0];
 }
 
 async function listMenu(
@@ -104,7 +107,13 @@ async function listMenu(
     if (offers?.replay) session.replays.add(uri, finding, offers.replay);
     if (offers) entries.push({ ...offers, finding });
   }
-  return listQuickFixes(uri, entries, session.window);
+  const { target, loneAcquires } = report;
+  const acquire = loneAcquires?.find((lines) => touches(lines, range));
+  const notALock =
+    target &&
+    acquire &&
+    (await session.threads.run('markAsNoLock', { ...target, line: acquire.start.line + 1 }, { token }));
+  return listQuickFixes(uri, entries, session.window, notALock);
 }
 
 async function planMenuOffers(

@@ -13,7 +13,7 @@ import type { RunOptions } from './analysis/thread.js';
 import type { Explanation, FixAllResult } from './analysis/types.js';
 import { toAction, withPreview } from './answers/code-actions.js';
 import { selectFinding } from './answers/diagnostics.js';
-import { explainRest, explainUnparsed } from './answers/explanations.js';
+import { explainCaveats, explainRest, explainUnparsed, wordFix } from './answers/explanations.js';
 import { addRuntime } from './install/request.js';
 import { showMessage, withProgress } from './notices.js';
 import { targetToFix, type Report } from './reports.js';
@@ -28,10 +28,11 @@ export function handleFixCommands(session: Session): void {
   connection.onRequest(FixesRequest, (params, token) => planActions(session, params, token));
   connection.onRequest(AddRuntimeRequest, (params, token) => addRuntime(session, params, token));
   connection.onRequest(FixWorkspaceRequest, async (token) => {
-    const { edits } = await fixMany(session, token, (options) =>
-      threads.run('fixWorkspace', { targets: scan.listTargets() }, options),
-    );
-    return edits.length > 0 ? withPreview({ title: window.texts.fixAll, caveats: [], edits }, window) : null;
+    const { edits } = await fixMany(session, token, async (options) => ({
+      ...(await threads.run('fixWorkspace', { targets: scan.listTargets() }, options)),
+      skipped: scan.hasChecked ? [] : scan.listSkipped().map(({ reason }) => reason),
+    }));
+    return edits.length > 0 ? withPreview({ title: window.texts.fixAll, edits }, window) : null;
   });
   connection.onExecuteCommand(async ({ command, arguments: args }, token) => {
     const argument: unknown = args?.[0];
@@ -73,8 +74,10 @@ async function addRuntimeAndFix(
   const { window, workspace } = session.connection;
   const failure = await addRuntime(session, params, token);
   const [action] = failure === null ? await planActions(session, params, token, { isBestOnly: true }) : [];
-  if (action?.edit) await workspace.applyEdit({ label: action.title, edit: action.edit });
-  else if (action?.command?.command === FIX_LOCKS) await fixLocksOfHelper(session, params, token);
+  if (action?.edit) {
+    if (action.command) showMessage(session.connection, action.command.arguments?.[0] as Explanation);
+    await workspace.applyEdit({ label: action.title, edit: action.edit });
+  } else if (action?.command?.command === FIX_LOCKS) await fixLocksOfHelper(session, params, token);
   else window.showErrorMessage(failure ?? action?.title ?? session.window.texts.findingGone);
 }
 
@@ -98,10 +101,11 @@ async function fixMany<Result extends FixAllResult>(
   return result;
 }
 
-const withoutPlan = ({ unparsed }: Report): FixAllResult => ({
+const withoutPlan = ({ unparsed, target, reason }: Report): FixAllResult => ({
   edits: [],
   left: [],
   unparsed: unparsed ? [unparsed] : [],
+  skipped: reason && !target && !unparsed ? [reason] : [],
 });
 
 export async function fixFile(
@@ -123,15 +127,18 @@ async function fixLocksOfHelper(
   token: CancellationToken,
 ): Promise<void> {
   const { uri } = params.textDocument;
+  const { texts } = session.window;
   const fix = await fixMany(session, token, async (options) => {
     const report = await reportOf(session, uri, token);
     const finding = selectFinding(report.findings, params);
-    if (!report.target || !finding) return { ...withoutPlan(report), title: '', caveats: [] };
+    if (!report.target || !finding) return { ...withoutPlan(report), title: '', isSafe: true, caveats: [] };
     const target = { ...report.target, findingId: finding.id };
     const { fixed, ...result } = await session.threads.run('fixLocksOfHelper', target, options);
-    if (fixed) session.replays.add(uri, finding, { advice: result.title, fixed });
+    if (fixed) session.replays.add(uri, finding, { advice: wordFix(result, texts), fixed });
     return result;
   });
+  if (fix.edits.length === 0) return;
+  if (fix.caveats.length > 0 || !fix.isSafe) showMessage(session.connection, explainCaveats(fix, texts));
   // The answer comes only when the user closes the preview.
-  if (fix.edits.length > 0) void session.connection.workspace.applyEdit(withPreview(fix, session.window));
+  void session.connection.workspace.applyEdit(withPreview(fix, session.window));
 }

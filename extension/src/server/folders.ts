@@ -1,5 +1,5 @@
 /** Maps documents to paths and to workspace folders. */
-import { isAbsolute, join, parse, relative, sep } from 'node:path';
+import { dirname, isAbsolute, join, parse, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { canonicalPath } from '../../../eslint-plugin/dist/api/internal.js';
 import { EDITOR_LANGUAGES, languageOfFile } from '../protocol/languages.js';
@@ -39,17 +39,23 @@ function contains(folder: string, path: string): boolean {
 export const folderOf = (path: string, folders: readonly Folder[]): Folder | undefined =>
   folders.filter((folder) => contains(folder.path, path)).sort((a, b) => b.path.length - a.path.length)[0];
 
+/** A folder that does not exist, so that no project's files or configuration are near it. */
+const UNTITLED = join(parse(process.cwd()).root, 'lockproof-untitled');
+
+/** An untitled document, such as the walkthrough's example, is a project of its own until it is saved. */
+export const isUntitled = (path: string): boolean => dirname(path) === UNTITLED;
+
 /**
  * The path under which the project model knows a document. The model reads the language from the extension, so one is added
- * where needed. An untitled document lies in the first folder, and a notebook cell beside its notebook.
+ * where needed. A notebook cell lies beside its notebook.
  */
-export function modelPathOf(uri: string, languageId: string, [first]: readonly Folder[]): string {
+export function modelPathOf(uri: string, languageId: string): string {
   const path = pathOf(uri);
   if (path !== undefined && languageOfFile(path)) return path;
   const cell = uri.startsWith('vscode-notebook-cell:') ? new URL(uri) : undefined;
   const notebook = cell && pathOf(`file://${cell.pathname}`);
   const name = (cell?.hash ?? uri).replaceAll(/\W/g, '-');
-  const stem = path ?? (notebook ? notebook + name : join(first?.path ?? parse(process.cwd()).root, name));
+  const stem = path ?? (notebook ? notebook + name : join(UNTITLED, name));
   const extension = EDITOR_LANGUAGES[languageId];
   return extension ? `${stem}.${extension}` : stem;
 }

@@ -20,9 +20,9 @@ export interface Running {
 /** Does not wait for the user's choice, which may never come. */
 export function showMessage(
   connection: Connection,
-  { message, links }: Omit<Explanation, 'title'>,
-  type: MessageType = MessageType.Info,
+  { message, links, isWarning }: Omit<Explanation, 'title'>,
 ): void {
+  const type = isWarning ? MessageType.Warning : MessageType.Info;
   const actions = [...new Set(links.map(({ title }) => title))].map((title) => ({ title }));
   void connection
     .sendRequest(ShowMessageRequest.type, { type, message: withoutLinks(message), actions })

@@ -35,6 +35,8 @@ export class Publisher {
   readonly #reports: Reports;
   readonly #window: Window;
   readonly #delivered = new WeakMap<TextDocument, string>();
+  /** The ids of the findings that the editor was last given. */
+  readonly #shown = new WeakMap<TextDocument, readonly string[]>();
   readonly #lastPull = new WeakMap<TextDocument, { version: number; ms: number }>();
 
   readonly #edited = new Set<TextDocument>();
@@ -64,6 +66,17 @@ export class Publisher {
     this.#edited.add(document);
     this.#scheduleEdited(this.#pauseFor(document));
     this.schedule(TYPING_PAUSE_MS);
+  }
+
+  /** True if an edit that no delivery has followed has ended a finding that the editor shows. */
+  async showsEndedFinding(token: CancellationToken): Promise<boolean> {
+    for (const document of this.#documents.all()) {
+      const shown = this.#shown.get(document) ?? [];
+      if (shown.length === 0) continue;
+      const { findings, target } = await this.#reports.of(document, { token, isBackground: true });
+      if (target && shown.some((id) => !findings.some((finding) => finding.id === id))) return true;
+    }
+    return false;
   }
 
   /** The findings to show while the user types; null if the document is to be analysed. */
@@ -100,6 +113,10 @@ export class Publisher {
 
   async #diagnose(document: TextDocument, options: RunOptions): Promise<Diagnostic[]> {
     const findings = this.estimate(document) ?? (await this.#reports.of(document, options)).findings;
+    this.#shown.set(
+      document,
+      findings.map(({ id }) => id),
+    );
     return findings.map((finding) => toDiagnostic(finding, this.#window.language));
   }
 

@@ -18,6 +18,7 @@ export interface Report extends Pick<StatusParams, 'reason' | 'state'> {
   readonly target?: Target;
   /** The syntax error of a text that does not parse. */
   readonly unparsed?: Place;
+  readonly loneAcquires?: Analysis['loneAcquires'];
 }
 
 /** Undefined if the document has nothing to fix. */
@@ -29,7 +30,7 @@ const LONG_TEXT = 16_000;
 
 interface Entry {
   readonly path: string;
-  status?: StatusParams & { readonly version: number };
+  status?: StatusParams;
   /** The report that `status` describes. */
   report?: Report;
   lastParsed?: { readonly text: string; readonly findings: readonly EditorFinding[] };
@@ -65,8 +66,8 @@ export class Reports {
     const last = entry.status;
     const isSameResult = last?.state === state && last.reason === reason && last.findings === findings;
     if (isSameResult && last.version === version) return report;
-    const status = { uri, state, findings, ms: performance.now() - started, reason };
-    entry.status = { ...status, version };
+    const status = { uri, version, state, findings, ms: performance.now() - started, reason };
+    entry.status = status;
     this.#onStatus(status, document);
     return report;
   }
@@ -99,7 +100,7 @@ export class Reports {
 
   #entryOf(document: TextDocument): Entry {
     const entry = this.#entries.get(document) ?? {
-      path: modelPathOf(document.uri, document.languageId, this.#window.folders),
+      path: modelPathOf(document.uri, document.languageId),
     };
     this.#entries.set(document, entry);
     return entry;
@@ -116,7 +117,7 @@ export class Reports {
     const analysis = await this.#threads.run('analyze', { ...target, isOpen: true }, options);
     if (!isExact && (analysis.hasLocks || analysis.findings.length > 0))
       return this.#analyze(document, options, true);
-    return this.#toReport(document, target, analysis);
+    return { ...this.#toReport(document, target, analysis), loneAcquires: analysis.loneAcquires };
   }
 
   #toReport(document: TextDocument, target: Target, { outcome, findings, doubt, basis }: Analysis): Report {

@@ -9,7 +9,9 @@ import {
   type ScanPart,
   type ScanResult,
   type ScanUpdate,
+  type SkippedFiles,
 } from '../protocol/messages.js';
+import { toPlainText } from './analysis/messages.js';
 import { isCancellation } from './analysis/thread.js';
 import type { AnalysisThreads } from './analysis/threads.js';
 import type { Target } from './analysis/types.js';
@@ -30,6 +32,11 @@ interface Result extends Pick<ScannedFile, 'diagnostics'> {
   /** Set if the file takes part in a lock. */
   readonly target?: Target;
   readonly unchecked?: Note;
+  /** Why the file was not analysed. */
+  readonly skipped?: string;
+  readonly isChecked?: boolean;
+  /** The number of its hidden findings. */
+  readonly suppressed?: number;
 }
 
 const EMPTY: Result = { diagnostics: [] };
@@ -55,6 +62,10 @@ export class Scan {
 
   get isActive(): boolean {
     return this.#files.size > 0;
+  }
+
+  get hasChecked(): boolean {
+    return [...this.#results.values()].some(({ isChecked }) => isChecked);
   }
 
   async run(
@@ -89,7 +100,7 @@ export class Scan {
     } catch (error) {
       if (!isCancellation(error)) throw error;
       this.#lastSent = undefined;
-      this.#publish([]);
+      this.#publish(null);
     }
     return this.#summarize(looked, started, token);
   }
@@ -111,6 +122,8 @@ export class Scan {
       files: counts.length,
       findings: counts.reduce((sum, count) => sum + count, 0),
       unchecked: this.#listUnchecked().length,
+      skipped: this.listSkipped(),
+      suppressed: [...this.#results.values()].reduce((sum, { suppressed = 0 }) => sum + suppressed, 0),
       ms: performance.now() - started,
       cancelled: token.isCancellationRequested,
     };
@@ -173,10 +186,12 @@ export class Scan {
     // The default limit protects typing. A scan has the limits of `lockproof check`, unless the user has set one.
     const { maxFileSizeKb = Infinity } = changedSettings(await this.#window.settingsOf(path));
     const stats = statSync(path, { throwIfNoEntry: false });
-    if (!stats || stats.size > maxFileSizeKb * 1024) return EMPTY;
+    if (!stats) return EMPTY;
+    if (stats.size > maxFileSizeKb * 1024)
+      return { ...EMPTY, skipped: this.#window.texts.tooLarge(maxFileSizeKb) };
     const target = await resolveTarget(this.#window, path);
-    if ('skipped' in target) return EMPTY;
-    const { outcome, findings, hasLocks, dependencies } = await this.#threads.run(
+    if ('skipped' in target) return { ...EMPTY, skipped: target.skipped };
+    const { outcome, findings, hasLocks, dependencies, suppressed } = await this.#threads.run(
       'analyze',
       { ...target, isOpen: false },
       { token, isBackground: true },
@@ -186,6 +201,11 @@ export class Scan {
       diagnostics: findings.map((finding) => toDiagnostic(finding, this.#window.language)),
       dependencies,
       ...(hasLocks && { target }),
+      suppressed,
+      isChecked: outcome.status === 'analysed' || outcome.status === 'partial',
+      ...(outcome.status === 'skipped' && {
+        skipped: this.#window.texts.sentence(toPlainText(outcome.message)),
+      }),
       ...(isUnchecked && { unchecked: noteAt(uri, outcome.line, outcome.message) }),
     };
   }
@@ -203,6 +223,13 @@ export class Scan {
     return [...this.#results.values()].flatMap(({ target }) => target ?? []);
   }
 
+  listSkipped(): SkippedFiles[] {
+    const counts = new Map<string, number>();
+    for (const { skipped } of this.#results.values())
+      if (skipped !== undefined) counts.set(skipped, (counts.get(skipped) ?? 0) + 1);
+    return [...counts].map(([reason, count]) => ({ reason, count }));
+  }
+
   #listUnchecked(): Note[] {
     return [...this.#results.values()].flatMap(({ unchecked }) => unchecked ?? []);
   }
@@ -217,8 +244,16 @@ export class Scan {
     return results;
   }
 
-  #publish(locks: ScanUpdate['locks']): void {
-    const update = { results: this.#takeUnsent(), locks, unchecked: this.#listUnchecked() };
+  /** @param locks null if the scan was cancelled */
+  #publish(locks: ScanUpdate['locks'] | null): void {
+    const update = {
+      results: this.#takeUnsent(),
+      locks: locks ?? [],
+      unchecked: this.#listUnchecked(),
+      skipped: this.listSkipped(),
+      hasChecked: this.hasChecked,
+      isComplete: locks !== null && this.#results.size === this.#files.size,
+    };
     if (!isDeepStrictEqual(update, this.#lastSent))
       void this.#window.connection.sendNotification(ScanUpdateNotification, update);
     this.#lastSent = { ...update, results: [] };

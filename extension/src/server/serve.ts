@@ -10,6 +10,7 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import {
   AnnotateRequest,
   DebugInfoRequest,
+  ListFilesRequest,
   OpenLocksRequest,
   ScanFilesNotification,
   ScanProgress,
@@ -115,6 +116,9 @@ function createSession(connection: Connection): Session {
 
 function handleScanRequests(session: Session): void {
   const { connection, scan, publisher, threads, window } = session;
+  connection.onRequest(ListFilesRequest, () =>
+    threads.run('listFiles', { folders: window.folders, language: window.language }),
+  );
   connection.onRequest(ScanRequest, ({ uris, partialResultToken }, token) => {
     publisher.schedule();
     return scan.run(uris, token, (part) => {
@@ -137,6 +141,6 @@ function handleScanRequests(session: Session): void {
     const targets = scan.isActive ? scan.listTargets() : await listOpenTargets(session, token);
     const edits = await threads.run('annotateLock', { ...params, targets }, { token });
     if (edits.length <= 1) return edits[0] ? { documentChanges: edits } : null;
-    return withPreview({ title: `lockproof: ${params.annotation}`, caveats: [], edits }, window);
+    return withPreview({ title: `lockproof: ${params.annotation}`, edits }, window);
   });
 }

@@ -3,6 +3,7 @@ import type { CancellationToken, Connection, TextDocuments } from 'vscode-langua
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { AnalysisThreads } from './analysis/threads.js';
 import type { Target } from './analysis/types.js';
+import { debounced } from './debounced.js';
 import type { Publisher } from './publisher.js';
 import type { Replays } from './replays.js';
 import type { Report, Reports } from './reports.js';
@@ -12,6 +13,8 @@ import type { Window } from './window.js';
 
 /** The thread's memory is freed this long after the last document was closed. */
 const IDLE_MS = 30_000;
+/** With `run` set to `onSave`, an edit is looked at only after this pause. */
+const EDIT_PAUSE_MS = 750;
 
 export interface Session {
   readonly connection: Connection;
@@ -61,6 +64,13 @@ export function followDocuments(session: Session): void {
     threads.setBuffer(reports.pathOf(document), { uri, version, text: document.getText() });
   };
 
+  // The editor applies a fix without telling the server. A finding must not stay on the lines that its fix has written.
+  const removeEndedFindings = debounced(EDIT_PAUSE_MS, async (token) => {
+    if (!(await publisher.showsEndedFinding(token))) return;
+    publisher.schedule();
+    scan.markChanged(documents.all().map((document) => reports.pathOf(document)));
+  });
+
   documents.onDidOpen(({ document }) => {
     updateBuffer(document);
     publisher.schedule();
@@ -78,9 +88,11 @@ export function followDocuments(session: Session): void {
     replays.clear();
     const path = reports.pathOf(document);
     void window.settingsOf(path).then(({ run }) => {
-      if (run === 'onSave') return;
-      publisher.markEdited(document);
-      scan.markEdited(path);
+      if (run === 'onSave') removeEndedFindings();
+      else {
+        publisher.markEdited(document);
+        scan.markEdited(path);
+      }
     });
   });
 

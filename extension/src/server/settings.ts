@@ -1,6 +1,14 @@
 /** The user's settings for a folder, as the editor knows them. */
 import { isDeepStrictEqual } from 'node:util';
-import { DEFAULT_SETTINGS, SETTINGS, type Setting, type Settings } from '../protocol/settings.js';
+import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
+import {
+  DEFAULT_SETTINGS,
+  LEVELS,
+  SETTINGS,
+  type Level,
+  type Setting,
+  type Settings,
+} from '../protocol/settings.js';
 
 /** Editors do not validate what users write, so an invalid value falls back to its default. */
 export function readSettings(given: unknown): Settings {
@@ -10,7 +18,19 @@ export function readSettings(given: unknown): Settings {
     const { choices, default: initial }: Setting = SETTINGS[name as keyof Settings];
     return kindOf(value) === kindOf(initial) && (!choices || Object.hasOwn(choices, String(value)));
   });
-  return { ...DEFAULT_SETTINGS, ...Object.fromEntries(valid) };
+  const settings = { ...DEFAULT_SETTINGS, ...Object.fromEntries(valid) };
+  return { ...settings, rules: readLevels(settings.rules) };
+}
+
+/** Accepts the entries of an ESLint configuration, such as `0` and `["warn"]`. A rule with an invalid level keeps its own. */
+function readLevels(entries: Readonly<Record<string, unknown>>): Settings['rules'] {
+  const levels: Record<string, Level> = {};
+  for (const [rule, entry] of Object.entries(entries)) {
+    const [written] = [entry].flat();
+    const level = [...LEVELS].find(([spelling]) => String(spelling) === String(written))?.[1];
+    if (level) levels[`${LOCKPROOF}/${withoutPrefix(rule)}`] = level;
+  }
+  return levels;
 }
 
 export const changedSettings = (settings: Settings): Partial<Settings> =>

@@ -5,7 +5,7 @@ import { isInstalled, languageOfFile, needsFrontend } from '../protocol/language
 import { withoutPrefix } from '../protocol/names.js';
 import type { Settings } from '../protocol/settings.js';
 import type { Scope, Target } from './analysis/types.js';
-import { folderOf } from './folders.js';
+import { folderOf, isUntitled } from './folders.js';
 import { changedSettings } from './settings.js';
 import type { Window } from './window.js';
 
@@ -37,7 +37,7 @@ export async function resolveTarget(
   return {
     path,
     scope: {
-      folders,
+      folders: isUntitled(path) ? [] : folders,
       language,
       isTrusted,
       ...configure(settings, eslint),

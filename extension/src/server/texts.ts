@@ -55,6 +55,7 @@ const catalog = {
     en: (rule: string) => `Disable ${rule} for this file`,
     zh: (rule) => `在这个文件中禁用 ${rule}`,
   }),
+  notALock: { en: 'Not a lock', zh: '这不是锁' },
   nothingToFix: {
     en: 'Nothing here can be fixed automatically.',
     zh: '这里没有可以自动修复的问题。',
@@ -89,10 +90,10 @@ const catalog = {
     en: 'it needs a repair by hand, which its quick fix shows',
     zh: '它需要手动修复，步骤见该处的快速修复',
   },
-  needsReview: {
-    en: 'its fix needs your review: choose it from the quick fixes',
-    zh: '它的修复需要你审阅：请在快速修复中选择',
-  },
+  isUnsafe: message({
+    en: (reasons: readonly string[]) => ['its fix is unsafe, and so only a quick fix', ...reasons].join('. '),
+    zh: (reasons) => ['它的修复不安全，只在快速修复中提供', ...reasons].join('。'),
+  }),
   editsForeignFile: message({
     en: (file: string) => `its fix edits ${file}, which is excluded, outside this window or not UTF-8`,
     zh: (file) => `它的修复要修改 ${file}，而该文件已被排除、不在本窗口中，或不是 UTF-8 编码`,
@@ -182,6 +183,10 @@ const catalog = {
   suppressed: message({
     en: (place: string) => `A comment suppresses the finding in ${place}.`,
     zh: (place) => `${place} 的问题已被注释屏蔽。`,
+  }),
+  ruleOff: message({
+    en: (place: string, rule: string) => `The finding in ${place} is suppressed, because ${rule} is off.`,
+    zh: (place, rule) => `${place} 的问题已被屏蔽，因为 ${rule} 已关闭。`,
   }),
   undecided: message({
     en: (key: string) => `${key} may not be a lock, or was not fully checked.`,

@@ -131,3 +131,32 @@ export const HANDED_OVER = {
   'export.js': "import { lock } from './mutex.js';\nexport const begin = () => lock('export:lock');\n",
   'webhook.js': "import { unlock } from './mutex.js';\nexport const end = () => unlock('export:lock');\n",
 };
+
+/** A wrong lock whose fix is unsafe, because it has to edit the mock of its test. The package lacks the runtime. */
+export const TESTED_LOCK = {
+  'package.json': '{ "name": "sweeper", "private": true, "type": "module" }',
+  'sweep.js': `${REDIS}export async function sweep(work) {
+  if (!(await redis.set('sweep:lock', 'on', 'EX', 9, 'NX'))) return;
+  try {
+    await work();
+  } finally {
+    await redis.del('sweep:lock');
+  }
+}
+`,
+  'sweep.test.js': `import { expect, it, vi } from 'vitest';
+import { sweep } from './sweep.js';
+const redis = vi.hoisted(() => ({ set: vi.fn(async () => 'OK'), del: vi.fn() }));
+vi.mock('ioredis', () => ({ Redis: function () { return redis; } }));
+it('releases', async () => {
+  await sweep(async () => {});
+  expect(redis.del).toHaveBeenCalledWith('sweep:lock');
+});
+`,
+};
+
+/** An acquire that nothing releases, of a key that is named as a lock. */
+export const LONE_ACQUIRE = `${REDIS}export async function digest(send) {
+  if (await redis.set('lock:digest', '1', 'EX', 60, 'NX')) await send();
+}
+`;

@@ -20,6 +20,7 @@ import type {
   Note,
   ObligationEntry,
   Problem,
+  SkippedFiles,
 } from '../../protocol/messages.js';
 
 export interface Row extends Readonly<TreeItem> {
@@ -33,12 +34,13 @@ const { Collapsed, Expanded } = TreeItemCollapsibleState;
 const WRONG = new ThemeIcon('error', new ThemeColor('problemsErrorIcon.foreground'));
 const WARNING = new ThemeIcon('warning', new ThemeColor('problemsWarningIcon.foreground'));
 const UNDECIDED = new ThemeIcon('question', new ThemeColor('problemsWarningIcon.foreground'));
+const HIDDEN = new ThemeIcon('eye-closed');
 
 const VERDICTS: Record<LockEntry['verdict'], [label: string, icon: ThemeIcon]> = {
   wrong: [l10n.t('wrong'), WRONG],
   warning: [l10n.t('warning'), WARNING],
   undecided: [l10n.t('undecided'), UNDECIDED],
-  suppressed: [l10n.t('suppressed'), new ThemeIcon('eye-closed')],
+  suppressed: [l10n.t('suppressed'), HIDDEN],
   pass: [l10n.t('passed'), new ThemeIcon('pass', new ThemeColor('testing.iconPassed'))],
 };
 
@@ -129,6 +131,7 @@ function createLockRow(lock: LockEntry): Row {
     children: [
       ...uses.map(createUseRow),
       ...otherFindings.map((note) => createNoteRow(note, iconOf([note]))),
+      ...lock.suppressed.filter((note) => !isListed(note)).map((note) => createNoteRow(note, HIDDEN)),
       ...obligations.map(createObligationRow),
       ...basis.filter((note) => !isListed(note)).map(createBasisRow),
       ...gaps.filter((note) => !isListed(note)).map((note) => createNoteRow(note, UNDECIDED)),
@@ -146,6 +149,13 @@ export const createUncheckedRow = (files: readonly Note[]): Row => ({
   iconPath: UNDECIDED,
   collapsibleState: Expanded,
   children: files.map((note) => createNoteRow(note, UNDECIDED)),
+});
+
+export const createSkippedRow = ({ reason, count }: SkippedFiles): Row => ({
+  label: l10n.t('Skipped files: {0}', count),
+  description: reason,
+  tooltip: reason,
+  iconPath: HIDDEN,
 });
 
 const iconOf = (problems: readonly Problem[]): ThemeIcon =>
@@ -174,6 +184,12 @@ function createNoteRow(note: Note, iconPath: ThemeIcon): Row {
 const listAdviceRows = (advice: string | null): Row[] =>
   advice === null ? [] : [{ label: advice, tooltip: advice, iconPath: new ThemeIcon('lightbulb') }];
 
+const STATUSES: Partial<Record<ObligationEntry['status'], [label: string, icon: ThemeIcon]>> = {
+  assumed: [l10n.t('assumed'), new ThemeIcon('info')],
+  notShown: [l10n.t('cannot tell'), UNDECIDED],
+  suppressed: VERDICTS.suppressed,
+};
+
 /** What an obligation rests on stands below it, and is open where the user has to act. */
 function createObligationRow({ title, status, notes, remedy }: ObligationEntry): Row {
   const isOpen = status === 'notShown';
@@ -181,10 +197,11 @@ function createObligationRow({ title, status, notes, remedy }: ObligationEntry):
     ...notes.map((note) => (isOpen ? createNoteRow(note, UNDECIDED) : createBasisRow(note))),
     ...listAdviceRows(remedy),
   ];
+  const [description, iconPath] = STATUSES[status] ?? [l10n.t('shown'), new ThemeIcon('check')];
   return {
     label: title,
-    description: isOpen ? l10n.t('cannot tell') : status === 'assumed' ? l10n.t('assumed') : l10n.t('shown'),
-    iconPath: isOpen ? UNDECIDED : new ThemeIcon(status === 'assumed' ? 'info' : 'check'),
+    description,
+    iconPath,
     tooltip: [title, ...notes.map(({ message }) => message)].join('\n'),
     ...(children.length > 0 && { collapsibleState: isOpen ? Expanded : Collapsed, children }),
   };

@@ -13,7 +13,7 @@ import {
 import { OpenLocksRequest, type ScanUpdate } from '../../protocol/messages.js';
 import { LOCKPROOF } from '../../protocol/names.js';
 import type { Server } from '../server.js';
-import { createLockRows, createUncheckedRow, type Row } from './rows.js';
+import { createLockRows, createSkippedRow, createUncheckedRow, type Row } from './rows.js';
 
 const VIEW = `${LOCKPROOF}.locks`;
 /** Each keystroke has a document checked. */
@@ -51,9 +51,16 @@ export class LocksView implements Disposable {
 
   /** @param update null until a scan has finished */
   update(update: Omit<ScanUpdate, 'results'> | null): void {
-    const { locks = [], unchecked = [] } = update ?? {};
+    const { locks = [], unchecked = [], skipped = [], hasChecked } = update ?? {};
     this.#isScanned = update !== null;
-    this.#show([...createLockRows(locks), ...(unchecked.length > 0 ? [createUncheckedRow(unchecked)] : [])]);
+    const others = [
+      ...(unchecked.length > 0 ? [createUncheckedRow(unchecked)] : []),
+      ...skipped.map(createSkippedRow),
+    ];
+    const summary = hasChecked
+      ? l10n.t('The files that were checked have no Redis lock.')
+      : l10n.t('No file was checked.');
+    this.#show([...createLockRows(locks), ...others], locks.length === 0 ? summary : '');
     void commands.executeCommand('setContext', `${LOCKPROOF}.isScanned`, this.#isScanned);
     this.#scheduleOpenLocks();
   }
@@ -67,12 +74,10 @@ export class LocksView implements Disposable {
     this.#subscriptions.dispose();
   }
 
-  #show(rows: Row[]): void {
-    const isPartial = !this.#isScanned && rows.length > 0;
+  /** @param message stands above the rows, and would hide the welcome text if there are none */
+  #show(rows: Row[], message: string): void {
     this.#rows = rows;
-    this.#view.message = isPartial
-      ? l10n.t('Only the open files. Scan the workspace to list all locks.')
-      : '';
+    this.#view.message = rows.length > 0 ? message : '';
     this.#changed.fire();
   }
 
@@ -94,7 +99,8 @@ export class LocksView implements Disposable {
     const { token } = (this.#request = new CancellationTokenSource());
     try {
       const locks = await client.sendRequest(OpenLocksRequest, token);
-      if (!token.isCancellationRequested) this.#show(createLockRows(locks));
+      const message = l10n.t('Only the open files. Scan the workspace to list all locks.');
+      if (!token.isCancellationRequested) this.#show(createLockRows(locks), message);
     } catch (error) {
       if (!token.isCancellationRequested) client.error('Listing the open locks failed', error, false);
     }

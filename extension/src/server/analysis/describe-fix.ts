@@ -20,7 +20,7 @@ import type { Context } from './projects.js';
 import { findRepair } from './repair.js';
 import { describeRace } from './race.js';
 import { movesOneLock } from './plan-finding.js';
-import type { EditOffer, Explanation } from './types.js';
+import type { EditOffer, Explanation, Review } from './types.js';
 
 export async function describeFix(
   context: Context,
@@ -45,8 +45,8 @@ export async function describeFix(
   }
   return {
     title: fix.title[language],
-    isSafe: fix.kind === 'safe',
-    caveats: listCaveats(context, described, fix),
+    ...reviewOf(context, described, fix),
+    page: described.finding.page,
     edits: await Promise.all(fix.files.map((file) => toFormattedEdit(context, file))),
     // A widened helper still races for a caller without a token.
     raceTest:
@@ -62,8 +62,14 @@ const wordFor = (
   text: Declined['message'],
 ): string => toPlainText(call ? withFileName(text[language], record.path) : text[language]);
 
-export const listCaveats = (context: Context, described: Described, { changes, notes }: Rewrite): string[] =>
-  [...changes, ...notes].map((text) => wordFor(context, described, text));
+export const reviewOf = (
+  context: Context,
+  described: Described,
+  { kind, changes, notes }: Rewrite,
+): Review => ({
+  isSafe: kind === 'safe',
+  caveats: [...changes, ...notes].map((text) => wordFor(context, described, text)),
+});
 
 interface Refusal extends Pick<Declined, 'blockedAt'> {
   readonly repair: Repair | null;

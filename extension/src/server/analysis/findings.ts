@@ -1,5 +1,5 @@
 /** Analyses a file and describes its findings for an editor. */
-import { basename, extname, join } from 'node:path';
+import { extname, join } from 'node:path';
 import {
   compareUrgency,
   pageOf,
@@ -12,7 +12,8 @@ import {
   type Use,
 } from 'eslint-plugin-lockproof/project';
 import { withoutPrefix } from '../../protocol/names.js';
-import { findingsOn, findMostSevere } from './lock-findings.js';
+import { findingsOn, findMostSevere, listSuppressed, placeOf, withLevel } from './lock-findings.js';
+import { locateLoneAcquires } from './lone-acquires.js';
 import { formatMessage, toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
 import { describeRace } from './race.js';
@@ -52,6 +53,8 @@ export async function analyze(projects: Projects, target: Target & { isOpen: boo
     basis: [...new Set(locks.flatMap(({ basis }) => basis.map(({ message }) => toPlainText(message))))].join(
       ' ',
     ),
+    suppressed: summary.suppressed.length,
+    loneAcquires: target.isOpen ? locateLoneAcquires(context, summary) : [],
   };
 }
 
@@ -166,8 +169,6 @@ function findRacing(record: Finding, lock: Lock | undefined): Finding {
   return lock?.findings.find(({ race }) => race?.steps.at(-1)?.deed === 'deletes') ?? record;
 }
 
-const placeOf = ({ path, line }: Finding): string => `${basename(path)}:${line}`;
-
 /** True if the lock's acquire or release is not in the finding's file. */
 const isSplit = ({ outline }: Finding): boolean =>
   outline !== null &&
@@ -185,7 +186,7 @@ function describeFinding(
   return {
     id,
     rule,
-    severity: level === 'hint' || level === 'info' ? level : record.severity,
+    severity: level === 'hint' || level === 'info' ? level : withLevel(record, scope).severity,
     message: formatMessage({ ...record, race }, context.texts),
     ...locateRanges(sources, record),
     page: pageOf(withoutPrefix(rule), scope.language),
@@ -228,14 +229,19 @@ function listRelated(
   return [...local, ...remote, ...helper].map((step) => ({ role: step.role, ...sources.locate(step) }));
 }
 
-function findDoubt({ texts }: Context, { outcome }: FileSummary, locks: readonly Lock[]): string | null {
+function findDoubt(
+  { texts }: Context,
+  { outcome, suppressed }: FileSummary,
+  locks: readonly Lock[],
+): string | null {
   if (outcome.status === 'partial') return toPlainText(outcome.message);
   const [elsewhere] = locks.flatMap(({ findings }) => findings);
   if (elsewhere) return texts.wrongElsewhere(placeOf(elsewhere));
   const undecided = locks.find(({ verdict }) => verdict === 'undecided');
   if (undecided) return texts.undecided(undecided.keyPattern ?? undecided.key);
-  const [hidden] = locks.flatMap(({ suppressed }) => suppressed);
-  return hidden ? texts.suppressed(placeOf(hidden)) : null;
+  // The finding of a script or of a single command belongs to no lock.
+  const [hidden] = [...locks, { suppressed, basis: [] }].flatMap((each) => listSuppressed(each, texts));
+  return hidden ? toPlainText(hidden.message) : null;
 }
 
 const SAMPLE = `import { Redis } from 'ioredis';

@@ -12,7 +12,7 @@ import {
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import { completeFix, isEditable } from './complete-fix.js';
 import { fingerprintOf } from './declined-fixes.js';
-import { listCaveats, replayFix } from './describe-fix.js';
+import { replayFix, reviewOf } from './describe-fix.js';
 import { withLineEdits } from './edits.js';
 import { toFormattedEdit } from './file-changes.js';
 import { describeFile, type Described } from './findings.js';
@@ -145,7 +145,8 @@ export async function fixLocksOfHelper(projects: Projects, target: FindingTarget
   return {
     ...(await toResult(context, { changes: fix?.files ?? [], left })),
     title: fix?.title[target.scope.language] ?? '',
-    caveats: fix ? listCaveats(context, plan.described, fix) : [],
+    ...(fix ? reviewOf(context, plan.described, fix) : { isSafe: true, caveats: [] }),
+    page: plan?.described.finding.page,
     fixed: fix && planned ? await replayFix(context, plan.described, planned, fix) : null,
   };
 }
@@ -171,7 +172,8 @@ function acceptIfSafe(context: Context, fix: Fix): NonNullable<Choice> {
   const { scope, texts } = context;
   if (fix.kind === 'declined')
     return { reason: leavesDecision(fix.reason) ? fix.message[scope.language] : texts.needsRepair };
-  if (fix.kind === 'unsafe') return { reason: texts.needsReview };
+  if (fix.kind === 'unsafe')
+    return { reason: texts.isUnsafe(fix.changes.slice(0, 1).map((change) => change[scope.language])) };
   const foreign = fix.files.find(({ path }) => !isEditable(context, path));
   return foreign ? { reason: texts.editsForeignFile(basename(foreign.path)) } : fix;
 }

@@ -2,9 +2,9 @@
 import { basename } from 'node:path';
 import { FIX_LOCKS } from '../../protocol/names.js';
 import { toParams } from '../answers/diagnostics.js';
-import { explainUnparsed, offerPlanning } from '../answers/explanations.js';
+import { explainUnparsed, offerPlanning, wordFix } from '../answers/explanations.js';
 import { disableFile, disableLine, findCommentStyle } from './comments.js';
-import { describeFix, replayFix } from './describe-fix.js';
+import { describeFix, replayFix, reviewOf } from './describe-fix.js';
 import { describeFile, type Described } from './findings.js';
 import type { Context, Projects } from './projects.js';
 import { offerRuntime } from './runtime-offer.js';
@@ -27,7 +27,10 @@ export async function listOffers(
   const title = locksToMove && context.texts.fixAllLocks(locksToMove);
   const finding = toParams(context.sources.uriOf(target.path), described.finding);
   const offers = await Promise.all(fixes.map((fix) => describeFix(context, described, fix)));
-  const own = title ? [{ title, command: FIX_LOCKS, finding }, ...offers] : offers;
+  const own =
+    title && step.kind !== 'declined'
+      ? [{ title, command: FIX_LOCKS, finding, ...reviewOf(context, described, step) }, ...offers]
+      : offers;
   const [best = step] = fixes;
   const canReplay = described.finding.race && step.kind !== 'declined' && best.kind !== 'declined';
   const fixed = canReplay ? await replayFix(context, described, move ?? step, best) : null;
@@ -38,7 +41,7 @@ export async function listOffers(
       ...own,
       ...(target.isBestOnly ? [] : await offerRuntime(projects, target, described, [step, ...alternatives])),
     ],
-    replay: { advice: own[0]?.title ?? '', fixed, repair },
+    replay: { advice: own[0] ? wordFix(own[0], context.texts) : '', fixed, repair },
     ...offerDisabling(context, described),
   };
 }

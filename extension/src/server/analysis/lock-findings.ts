@@ -1,4 +1,5 @@
-/** Relates a lock's findings to its commands. */
+/** Relates a lock's findings to its commands, and gives them the editor's levels. */
+import { basename } from 'node:path';
 import {
   compareUrgency,
   listHelperCallers,
@@ -7,6 +8,11 @@ import {
   type Lock,
   type Use,
 } from 'eslint-plugin-lockproof/project';
+import { withoutPrefix } from '../../protocol/names.js';
+import type { Texts } from '../texts.js';
+import type { Scope } from './types.js';
+
+type Hidden = Pick<Finding, 'message' | 'path' | 'range'>;
 
 /** Includes the findings inside the helpers that send the command, unless only the helper's other calls suffer from them. */
 export function findingsOn(use: Use, { findings, helperCalls }: Lock): Finding[] {
@@ -19,6 +25,28 @@ export function findingsOn(use: Use, { findings, helperCalls }: Lock): Finding[]
   };
   return findings.filter((finding) => isOnStack(finding) && !isSpared(finding));
 }
+
+/** The project model takes a level that some preset has for a default, and ignores it. In the editor's settings it is a choice. */
+export function withLevel(finding: Finding, { levels }: Scope): Finding {
+  const level = levels[finding.rule];
+  return level === 'error' || level === 'warning' ? { ...finding, severity: level } : finding;
+}
+
+/** Why a lock that passes is not known to be right: each finding that is hidden, or else a defect whose rule its preset lacks. */
+export function listSuppressed(
+  { suppressed, basis }: Pick<Lock, 'basis' | 'suppressed'>,
+  texts: Texts,
+): Hidden[] {
+  if (suppressed.length === 0) return basis.filter(({ kind }) => kind === 'accepted');
+  return suppressed.map((finding) => ({
+    ...finding,
+    message: finding.isRuleOff
+      ? texts.ruleOff(placeOf(finding), withoutPrefix(finding.rule))
+      : texts.suppressed(placeOf(finding)),
+  }));
+}
+
+export const placeOf = ({ path, line }: Finding): string => `${basename(path)}:${line}`;
 
 /** Of equally urgent findings, prefers one with a race. */
 export const findMostSevere = (findings: readonly Finding[]): Finding | undefined =>

@@ -14,40 +14,56 @@ import {
 } from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import type { AnnotateParams, LockEntry, MainFinding, Note, Problem } from '../../protocol/messages.js';
+import { isUntitled } from '../folders.js';
 import { annotate } from './comments.js';
-import { findingsOn, findMostSevere } from './lock-findings.js';
+import { findingsOn, findMostSevere, listSuppressed, withLevel } from './lock-findings.js';
 import { formatMessage, toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
-import type { Targets } from './types.js';
+import type { Target, Targets } from './types.js';
 
 const VERDICT_ORDER = { wrong: 0, warning: 1, undecided: 2, suppressed: 3, pass: 4 };
 
-/** One key is one lock, even if its files are in folders with different settings. */
-async function joinLocks(
-  projects: Projects,
-  { targets }: Targets,
-): Promise<{ locks: Lock[]; context: Context } | null> {
+interface Joined {
+  readonly locks: readonly Lock[];
+  readonly context: Context;
+}
+
+/** One key is one lock, even if its files are in folders with different settings. An untitled document has locks of its own. */
+async function joinLocks(projects: Projects, { targets }: Targets): Promise<Joined[]> {
+  const saved = targets.filter(({ path }) => !isUntitled(path));
+  const joined = saved[0] ? [await joinInProject(projects, saved, saved[0])] : [];
+  for (const target of targets.filter(({ path }) => isUntitled(path))) {
+    const { locks, context } = await joinInProject(projects, [target], target);
+    joined.push({ locks: locks.map((lock) => ({ ...lock, id: `${target.path} ${lock.id}` })), context });
+  }
+  return joined;
+}
+
+async function joinInProject(projects: Projects, targets: readonly Target[], first: Target): Promise<Joined> {
   const summaries: FileSummary[] = [];
   for (const { scope, path } of targets) {
     const { project, options } = projects.open(scope);
     summaries.push(await project.summarize(path, options));
   }
-  if (!targets[0]) return null;
-  const context = projects.open(targets[0].scope);
+  const context = projects.open(first.scope);
   return { locks: await context.project.locks(summaries, context.options), context };
 }
 
 export async function listLocks(projects: Projects, targets: Targets): Promise<LockEntry[]> {
-  const joined = await joinLocks(projects, targets);
-  if (!joined) return [];
-  const { locks, context } = joined;
+  return (await joinLocks(projects, targets))
+    .flatMap(describeLocks)
+    .sort((a, b) => VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] || a.label.localeCompare(b.label));
+}
+
+function describeLocks({ locks, context }: Joined): LockEntry[] {
   const findings = new Map(locks.flatMap((lock) => lock.findings.map((finding) => [idOf(finding), finding])));
   const shared = groupDefects([...findings.values()], locks).filter(
     (defect) => defect.callers.length > 0 && defect.locks.length > 1,
   );
-  return locks
-    .map((lock) => describeLock(context, lock, shared))
-    .sort((a, b) => VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] || a.label.localeCompare(b.label));
+  return locks.map((lock) => {
+    const levelled = lock.findings.map((finding) => withLevel(finding, context.scope));
+    return describeLock(context, { ...lock, findings: levelled }, shared);
+  });
 }
 
 const idOf = ({ path, range, messageId }: Finding): string => `${path}:${range[0]} ${messageId}`;
@@ -63,12 +79,18 @@ function describeLock({ scope, sources, texts }: Context, lock: Lock, shared: re
     severity: finding.severity,
     message: formatMessage(finding, texts),
   });
-  const toNote = (entry: Gap): Note => ({ ...sources.locate(entry), message: toPlainText(entry.message) });
+  const toNote = (entry: Pick<Gap, 'message' | 'path' | 'range'>): Note => ({
+    ...sources.locate(entry),
+    message: toPlainText(entry.message),
+  });
   const toBasis = (entry: Basis) => ({ ...toNote(entry), isAssumption: entry.isAssumption });
   const toObligation = ({ name, title, status, remedy, basis, gaps }: ObligationRow) => ({
     name,
     title,
-    status,
+    status:
+      status === 'assumed' && basis.some(({ kind }) => kind === 'accepted')
+        ? ('suppressed' as const)
+        : status,
     remedy: remedy && gaps.length > 0 ? toPlainText(remedy) : null,
     notes:
       status === 'notShown'
@@ -84,7 +106,8 @@ function describeLock({ scope, sources, texts }: Context, lock: Lock, shared: re
     findings.some((finding) => finding.severity === main?.severity && isPartOf(each, finding)),
   );
   const cause = defect?.findings[0];
-  const verdict = chooseVerdict(lock, main);
+  const suppressed = listSuppressed(lock, texts).map(toNote);
+  const verdict = chooseVerdict(lock, main, suppressed);
   return {
     id,
     label: chooseLabel(lock),
@@ -107,12 +130,17 @@ function describeLock({ scope, sources, texts }: Context, lock: Lock, shared: re
       : null,
     obligations: main || confidence === 'undecided' ? [] : lock.obligations.map(toObligation),
     basis: (verdict === 'pass' ? lock.basis : []).map(toBasis),
+    suppressed,
     gaps: lock.gaps.map(toNote),
     advice: verdict === 'undecided' ? toPlainText(explainUndecided(lock, scope.language).action) : null,
   };
 }
 
-function chooseVerdict({ verdict, suppressed }: Lock, main: Finding | undefined): LockEntry['verdict'] {
+function chooseVerdict(
+  { verdict }: Lock,
+  main: Finding | undefined,
+  suppressed: readonly Note[],
+): LockEntry['verdict'] {
   if (main?.severity === 'warning') return 'warning';
   return verdict === 'pass' && suppressed.length > 0 ? 'suppressed' : verdict;
 }
@@ -128,8 +156,9 @@ export async function annotateLock(
   projects: Projects,
   params: AnnotateParams & Targets,
 ): Promise<TextDocumentEdit[]> {
-  const joined = await joinLocks(projects, params);
-  const uses = joined?.locks.find(({ id }) => id === params.lockId)?.uses;
+  const isChosen = ({ id }: Lock): boolean => id === params.lockId;
+  const joined = (await joinLocks(projects, params)).find(({ locks }) => locks.some(isChosen));
+  const uses = joined?.locks.find(isChosen)?.uses;
   if (!joined || !uses) return [];
   const { sources } = joined.context;
   const acquires = uses.filter(({ role }) => role === 'acquire');

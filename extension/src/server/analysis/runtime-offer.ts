@@ -6,11 +6,11 @@ import { toParams } from '../answers/diagnostics.js';
 import { findInstallObstacle, installingAll, listManifests, manifestFor } from '../cli.js';
 import { addRuntimeTo, runtimeStateOf } from './additions.js';
 import { completeFix } from './complete-fix.js';
-import { describeFix } from './describe-fix.js';
+import { describeFix, reviewOf } from './describe-fix.js';
 import type { Described } from './findings.js';
 import type { Context, Projects } from './projects.js';
-import { planFinding } from './plan-finding.js';
-import type { FindingTarget, Offers, Place, Scope } from './types.js';
+import { listChoices, planFinding } from './plan-finding.js';
+import type { FindingTarget, Offers, Place, Review, Scope } from './types.js';
 
 /** True for a fix that writes out Lua which the runtime would provide. */
 const inlinesScript = (fix: Fix): boolean =>
@@ -41,11 +41,28 @@ async function offerInstall(
   const own = manifestFor(path);
   if (own === null || findInstallObstacle(own) || !(await project.supportsRuntime(path, options))) return [];
   // Only a second plan, in a model of its own, shows that the fix can use the runtime. Where that is costly, the click finds out.
-  const users = await projects.planIfCheap('runtime', target, () => listRuntimeUsers(projects, target));
+  const users = await projects.planIfCheap('runtime', target, () => reviewWithRuntime(projects, target));
   if (users !== 'costly' && (users.manifests.length === 0 || users.manifests.some(findInstallObstacle)))
     return [];
   const title = texts.addRuntime(installingAll(dirname(path)));
-  return [{ title, command: ADD_RUNTIME, finding: toParams(sources.uriOf(target.path), finding) }];
+  const review = users === 'costly' ? null : users.review;
+  return [{ title, command: ADD_RUNTIME, finding: toParams(sources.uriOf(target.path), finding), ...review }];
+}
+
+/** The packages that need the runtime, and the review of the fix that follows its install. */
+async function reviewWithRuntime(
+  projects: Projects,
+  target: FindingTarget,
+): Promise<{ manifests: string[]; review?: Review }> {
+  const context = openWithRuntime(projects, target.scope);
+  const plan = await planFinding(context, target);
+  if (!plan || plan.step.kind === 'declined') return { manifests: [] };
+  const {
+    fixes: [best],
+    locksToMove,
+  } = await listChoices(context, plan);
+  const fix = best && best.kind !== 'declined' && !locksToMove ? best : plan.step;
+  return { manifests: listManifests(plan.step.needsRuntime), review: reviewOf(context, plan.described, fix) };
 }
 
 async function offerDependency(projects: Projects, target: FindingTarget): Promise<Offers['fixes']> {

@@ -20,7 +20,13 @@ const YOUNG_GENERATION_MB = 24;
 const MAX_CRASHES = 2;
 
 /** All other tasks are plans. */
-const READING: ReadonlySet<keyof Tasks> = new Set(['analyze', 'listLocks', 'warmUp']);
+const READING: ReadonlySet<keyof Tasks> = new Set([
+  'analyze',
+  'listFiles',
+  'listLocks',
+  'markAsNoLock',
+  'warmUp',
+]);
 
 /** The same input has exhausted the thread's memory or time repeatedly. */
 export class QuarantinedError extends Error {}

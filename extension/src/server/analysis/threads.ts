@@ -4,6 +4,10 @@
  */
 import { AnalysisThread, type Hooks } from './thread.js';
 import type { OpenBuffer } from './types.js';
+import type { Tasks } from './worker.js';
+
+/** The tasks that the user waits for, and that need no result of the plan. */
+const URGENT: ReadonlySet<keyof Tasks> = new Set(['analyze', 'listFiles', 'markAsNoLock']);
 
 export class AnalysisThreads {
   readonly #main: AnalysisThread;
@@ -33,7 +37,7 @@ export class AnalysisThreads {
   }
 
   readonly run: AnalysisThread['run'] = (task, params, options) => {
-    const isUrgent = task === 'analyze' && !options?.isBackground;
+    const isUrgent = URGENT.has(task) && !options?.isBackground;
     const thread = isUrgent && this.isOccupied ? this.#spare : this.#main;
     return thread.run(task, params, options).finally(() => {
       if (!this.isOccupied) this.#spare.stopIfIdle();

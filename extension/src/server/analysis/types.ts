@@ -78,13 +78,23 @@ export interface Analysis {
   readonly doubt: string | null;
   /** What the passes of an open file's locks rest on; empty if it has no lock. */
   readonly basis: string;
+  /** The number of findings that a comment, an exclusion or the level `off` hides. */
+  readonly suppressed: number;
+  /** The lines of the acquires that nothing in this file releases. */
+  readonly loneAcquires: readonly Range[];
 }
 
-export interface EditOffer {
-  readonly title: string;
+/** What the user has to know before a fix is applied. */
+export interface Review {
   readonly isSafe: boolean;
   /** Behaviour changes and follow-up work. */
   readonly caveats: readonly string[];
+}
+
+export interface EditOffer extends Review {
+  readonly title: string;
+  /** The page of the finding's rule. Absent for the fixes of many findings. */
+  readonly page?: string | undefined;
   readonly edits: readonly TextDocumentEdit[];
   /** A new file that the user may accept with the fix. */
   readonly raceTest?: { readonly uri: string; readonly text: string } | undefined;
@@ -97,10 +107,11 @@ export interface Explanation {
   readonly links: readonly { readonly title: string; readonly uri: string; readonly line?: number }[];
   /** For a finding without a fix. The extension shows it in its panel, in place of the message. */
   readonly repair?: RepairByHand;
+  readonly isWarning?: boolean;
 }
 
-/** A fix that is planned only once the user has chosen it. */
-export interface CommandOffer {
+/** A fix whose edits are planned only once the user has chosen it. It has a review if its first step is known. */
+export interface CommandOffer extends Partial<Review> {
   readonly command: string;
   readonly title: string;
   readonly finding: FindingParams;
@@ -142,7 +153,9 @@ export interface FixAllResult {
   readonly left: readonly LeftLocks[];
   /** The syntax errors that may have hidden locks from the plan. */
   readonly unparsed: readonly Place[];
+  /** Why files were not looked at, as sentences. */
+  readonly skipped?: readonly string[];
 }
 
 export interface HelperFixResult
-  extends FixAllResult, Pick<EditOffer, 'caveats' | 'title'>, Pick<Replay, 'fixed'> {}
+  extends FixAllResult, Review, Pick<EditOffer, 'page' | 'title'>, Pick<Replay, 'fixed'> {}

@@ -1,11 +1,13 @@
 /** Entry point of the analysis thread. It may be killed for its memory or time without ending the server. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { CancelledError, ConfigError } from 'eslint-plugin-lockproof/project';
+import { listFiles } from './files.js';
 import { analyze, warmUp } from './findings.js';
 import { fixFile, fixFileForMenu, fixLocksOfHelper, fixWithinFile, fixWorkspace } from './fix-all.js';
 import { listMenuOffers, listOffers } from './fixes.js';
 import { HalfTypedBuffers } from './half-typed.js';
 import { annotateLock, listLocks } from './locks.js';
+import { markAsNoLock } from './lone-acquires.js';
 import { Projects } from './projects.js';
 import { listRuntimeUsers } from './runtime-offer.js';
 import type { Changes, ConfigMistake, Target } from './types.js';
@@ -18,10 +20,12 @@ const TASKS = {
   fixLocksOfHelper,
   fixWithinFile,
   fixWorkspace,
+  listFiles,
   listLocks,
   listMenuOffers,
   listOffers,
   listRuntimeUsers,
+  markAsNoLock,
   warmUp,
 };
 

@@ -1,4 +1,4 @@
-/** Turns planned fixes into code actions. Each carries its edit or a command, so resolving one has nothing left to do. */
+/** Turns planned fixes into code actions. Each carries its edit or its command, so resolving one has nothing left to do. */
 import {
   CodeActionKind,
   CodeActionTriggerKind,
@@ -8,17 +8,18 @@ import {
   type TextDocumentEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { EXPLAIN, FIX_ALL, FIX_LOCKS, SHOW_RACE, withoutPrefix } from '../../protocol/names.js';
-import type { EditOffer, EditorFinding, Offers } from '../analysis/types.js';
+import { EXPLAIN, FIX_ALL, FIX_LOCKS, NOT_A_LOCK, SHOW_RACE, withoutPrefix } from '../../protocol/names.js';
+import type { EditOffer, EditorFinding, Offers, Review } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
 import { toDiagnostic } from './diagnostics.js';
+import { explainCaveats, markUnsafe, wordFix } from './explanations.js';
 
 type Client = Pick<Window, 'isExtension' | 'language'>;
 type Request = Pick<CodeActionContext, 'only' | 'triggerKind'>;
 type MenuOffers = Offers & { readonly finding: EditorFinding };
 
-/** A menu cuts a longer title off, so its caveats go into the preview. */
+/** A menu cuts a longer title off, so its caveats go into a message beside the preview. */
 const MAX_TITLE_LENGTH = 160;
 const START = Range.create(0, 0, 0, 0);
 
@@ -42,8 +43,16 @@ export function asksForFixAll(uri: string, { only = [], triggerKind }: Request):
   return kinds.length > 0 && kinds.every((kind) => kind === FIX_ALL || menus.includes(kind));
 }
 
-/** Lists the fixes, then the race, then the disable comments. VS Code would move an action without a diagnostic to the end. */
-export function listQuickFixes(uri: string, offers: readonly MenuOffers[], client: Client): CodeAction[] {
+/**
+ * Lists the fixes, then the race, then the comments. VS Code would move an action without a diagnostic to the end.
+ * @param notALock marks a lone acquire, which may have no finding
+ */
+export function listQuickFixes(
+  uri: string,
+  offers: readonly MenuOffers[],
+  client: Client,
+  notALock?: TextDocumentEdit | null,
+): CodeAction[] {
   const texts = textsIn(client.language);
   const collect = (list: (offer: MenuOffers) => CodeAction[]): CodeAction[] =>
     offers.flatMap((offer) => {
@@ -68,9 +77,14 @@ export function listQuickFixes(uri: string, offers: readonly MenuOffers[], clien
     ...editActions(texts.disableFile(rule), disableFile),
     ...(helper ? editActions(texts.disableInHelper(rule, helper.place), helper.edit) : []),
   ]);
+  const annotations = editActions(texts.notALock, notALock).map((action) => ({
+    ...action,
+    kind: NOT_A_LOCK,
+    diagnostics: offers.map(({ finding }) => toDiagnostic(finding, client.language)),
+  }));
   const rank = ({ isPreferred, edit, command }: CodeAction): number =>
     isPreferred || command?.command === FIX_LOCKS ? 0 : edit ? 1 : 2;
-  return omitRepeats([...fixes.sort((a, b) => rank(a) - rank(b)), ...races, ...disables]);
+  return omitRepeats([...fixes.sort((a, b) => rank(a) - rank(b)), ...races, ...annotations, ...disables]);
 }
 
 const editActions = (title: string, edit?: TextDocumentEdit | null): CodeAction[] =>
@@ -82,30 +96,35 @@ function omitRepeats(actions: readonly CodeAction[]): CodeAction[] {
   return actions.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
 }
 
-/** @param isUnread the user has not seen the title, so its caveats need a preview */
+/**
+ * An edit also has a command if the user has not read its caveats. That command shows them.
+ * @param isUnread the user has not seen the title
+ */
 export function toAction(
   uri: string,
   fix: Offers['fixes'][number],
   client: Client,
   isUnread = false,
 ): CodeAction {
-  if (!('edits' in fix)) {
-    const [command, argument] = 'finding' in fix ? [fix.command, fix.finding] : [EXPLAIN, fix];
-    return { title: fix.title, command: { command, title: fix.title, arguments: [argument] } };
-  }
   const texts = textsIn(client.language);
-  const { caveats, edits, isSafe } = fix;
-  const title = isSafe ? fix.title : texts.unsafe(fix.title);
+  if (!('edits' in fix)) {
+    const title = wordFix(fix, texts);
+    const [command, argument] = 'finding' in fix ? [fix.command, fix.finding] : [EXPLAIN, fix];
+    return { title, command: { command, title, arguments: [argument] } };
+  }
+  const { caveats, edits } = fix;
+  const title = markUnsafe(fix, texts);
   const short = edits.length > 1 ? texts.inFiles(title, edits.length) : title;
   const long = texts.withCaveats(short, caveats);
   const hidesCaveats = caveats.length > 0 && long.length > MAX_TITLE_LENGTH;
-  const needsPreview =
-    hidesCaveats ||
-    edits.some(({ textDocument }) => textDocument.uri !== uri) ||
-    (isUnread && caveats.length > 0);
+  const withReason = texts.withCaveats(short, fix.isSafe ? [] : caveats.slice(0, 1));
+  const abridged = texts.withPreview(withReason.length > MAX_TITLE_LENGTH ? short : withReason);
+  const needsMessage = hidesCaveats || (isUnread && (caveats.length > 0 || !fix.isSafe));
+  const needsPreview = needsMessage || edits.some(({ textDocument }) => textDocument.uri !== uri);
   return {
-    title: hidesCaveats ? texts.withPreview(short) : long,
-    edit: needsPreview ? withPreview({ ...fix, title }, client) : { documentChanges: [...edits] },
+    title: hidesCaveats ? abridged : long,
+    edit: needsPreview ? withPreview(fix, client) : { documentChanges: [...edits] },
+    ...(needsMessage && { command: { command: EXPLAIN, title, arguments: [explainCaveats(fix, texts)] } }),
   };
 }
 
@@ -115,12 +134,13 @@ const annotate = (annotationId: string, { textDocument, edits }: TextDocumentEdi
 });
 
 export function withPreview(
-  { title, caveats, edits, raceTest }: Omit<EditOffer, 'isSafe'>,
+  offer: Partial<Review> & Omit<EditOffer, keyof Review>,
   client: Client,
 ): WorkspaceEdit {
+  const { edits, raceTest } = offer;
   const texts = textsIn(client.language);
   const documentChanges: WorkspaceEdit['documentChanges'] = edits.map((edit) => annotate('fix', edit));
-  const fix = { label: texts.withCaveats(title, caveats), needsConfirmation: !client.isExtension };
+  const fix = { label: wordFix(offer, texts), needsConfirmation: !client.isExtension };
   if (!client.isExtension) return { documentChanges, changeAnnotations: { fix } };
   // VS Code leaves edits that need confirmation unticked, which invites applying half a fix, so another change opens the preview:
   // the optional test, or else the creation of a file that exists, for which VS Code shows no row.

@@ -34,8 +34,11 @@ export function toDiagnostic(
 const isBefore = (a: Position, b: Position): boolean =>
   a.line < b.line || (a.line === b.line && a.character < b.character);
 
-export const findingsIn = (findings: readonly EditorFinding[], { start, end }: Range): EditorFinding[] =>
-  findings.filter(({ range }) => !isBefore(range.end, start) && !isBefore(end, range.start));
+export const touches = (a: Range, b: Range): boolean =>
+  !isBefore(a.end, b.start) && !isBefore(b.end, a.start);
+
+export const findingsIn = (findings: readonly EditorFinding[], selection: Range): EditorFinding[] =>
+  findings.filter(({ range }) => touches(range, selection));
 
 /** Of overlapping findings, returns the most severe, and of those the innermost. */
 export const findingAt = (

@@ -1,6 +1,14 @@
-/** The answers that edit nothing: why there is no fix, what a run of fixes has left, and a plan that waits for a click. */
+/** The answers that edit nothing: why a fix is unsafe, why there is none, what a run of fixes has left, and a plan that waits for a click. */
 import { CHOOSE_FIX, withoutPrefix } from '../../protocol/names.js';
-import type { CommandOffer, EditorFinding, Explanation, FixAllResult, Place } from '../analysis/types.js';
+import type {
+  CommandOffer,
+  EditOffer,
+  EditorFinding,
+  Explanation,
+  FixAllResult,
+  Place,
+  Review,
+} from '../analysis/types.js';
 import type { Texts } from '../texts.js';
 import { toParams } from './diagnostics.js';
 
@@ -15,6 +23,21 @@ export const linkTo = (place: Place, texts: Texts): Explanation['links'][number]
   line: place.line - 1,
 });
 
+type Titled = Partial<Review> & { readonly title: string };
+
+export const markUnsafe = ({ title, isSafe }: Titled, texts: Texts): string =>
+  isSafe === false ? texts.unsafe(title) : title;
+
+/** What a fix does, whether it is unsafe, and why. */
+export const wordFix = (fix: Titled, texts: Texts): string =>
+  texts.withCaveats(markUnsafe(fix, texts), fix.caveats ?? []);
+
+/** Accompanies a preview, in which VS Code shows no label. The link keeps a long message from being cut off. */
+export function explainCaveats(fix: Omit<EditOffer, 'edits'>, texts: Texts): Explanation {
+  const links = fix.page ? [{ title: texts.readMore, uri: fix.page }] : [];
+  return { title: fix.title, message: wordFix(fix, texts), links, isWarning: !fix.isSafe };
+}
+
 export function explainUnparsed(places: readonly Place[], texts: Texts): Explanation {
   const shown = places.slice(0, MAX_PLACES);
   const title = texts.unparsed(shown.map(labelOf));
@@ -22,11 +45,15 @@ export function explainUnparsed(places: readonly Place[], texts: Texts): Explana
 }
 
 /** Null if the run has fixed all that it found. */
-export function explainRest({ edits, left, unparsed }: FixAllResult, texts: Texts): Explanation | null {
+export function explainRest(
+  { edits, left, unparsed, skipped = [] }: FixAllResult,
+  texts: Texts,
+): Explanation | null {
   const count = left.reduce((sum, locks) => sum + locks.count, 0);
   const broken = unparsed.length > 0 ? [explainUnparsed(unparsed, texts)] : [];
   const shown = left.slice(0, MAX_PLACES - broken.length);
   const sentences = [
+    ...skipped,
     ...broken.map(({ message }) => texts.sentence(message)),
     ...(count > 0 ? [texts.locksLeft(count)] : []),
     ...shown.map(({ place, reason }) => texts.leftBecause(labelOf(place), reason)),

@@ -1,4 +1,4 @@
-/** The hover of a finding: one sentence on the harmful moment, links, and the repair by hand if there is no fix. The extension shows its steps in the panel. */
+/** The hover of a finding: one sentence on the harmful moment, links, and why its fix is unsafe or what to repair by hand. The extension shows its steps in the panel. */
 import { posix } from 'node:path';
 import { MarkupKind, type Hover } from 'vscode-languageserver/node';
 import type { EditorStep, RaceStep, RepairByHand } from '../../protocol/messages.js';
@@ -42,12 +42,16 @@ function formatStep(step: EditorStep, index: number, language: string, atTop: st
     .join('\n\n');
 }
 
-/** @param repair given if the finding is known to have no fix */
+/**
+ * @param repair given if the finding is known to have no fix
+ * @param warning given if its best fix is known to be unsafe
+ */
 export function createHover(
   uri: string,
   finding: EditorFinding,
   { texts, isExtension }: Window,
   repair?: RepairByHand,
+  warning?: string,
 ): Hover {
   const { race, range, page, id } = finding;
   const { line, moment } = texts.race;
@@ -82,7 +86,8 @@ export function createHover(
     race ? link(texts.showRace, SHOW_RACE) : readMore,
     ...helpers,
   ];
-  const advice = repair && `**${escapeMarkdown(repair.title)}**`;
+  const notice = repair?.title ?? warning;
+  const advice = notice && `**${escapeMarkdown(notice)}**`;
   const repairSteps = repair?.steps.map((step, index) =>
     formatStep(step, index, repair.language, texts.atTop),
   );

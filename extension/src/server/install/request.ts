@@ -1,5 +1,5 @@
 /** The action that adds the runtime: its checks, its progress, and what the user is told afterwards. */
-import { MessageType, type CancellationToken } from 'vscode-languageserver/node';
+import type { CancellationToken } from 'vscode-languageserver/node';
 import { SaveRequest, type FindingParams } from '../../protocol/messages.js';
 import { isCancellation } from '../analysis/thread.js';
 import { selectFinding } from '../answers/diagnostics.js';
@@ -113,7 +113,7 @@ async function announce(
   for (const tarball of vendored)
     for (const followUp of await listFollowUps(tarball, window, name)) {
       connection.console.warn(followUp.message);
-      showMessage(connection, followUp, MessageType.Warning);
+      showMessage(connection, { ...followUp, isWarning: true });
     }
 }
 

@@ -1,4 +1,4 @@
-/** Starts workspace scans and shows their results. The server follows edits; the client reports which files exist. */
+/** Starts workspace scans and shows their results. The server follows edits; the client tells it when files come and go. */
 import {
   commands,
   Disposable,
@@ -11,18 +11,18 @@ import {
   type Progress,
 } from 'vscode';
 import { State } from 'vscode-languageclient/node';
-import { isInstalled } from '../../protocol/languages.js';
+import { isInstalled } from '../protocol/languages.js';
 import {
+  ListFilesRequest,
   ScanFilesNotification,
   ScanProgress,
   ScanRequest,
   type ScannedFile,
   type ScanResult,
-} from '../../protocol/messages.js';
-import type { Findings } from '../findings.js';
-import { LocksView } from '../locks/view.js';
-import type { Server } from '../server.js';
-import { findSourceFiles } from './files.js';
+} from '../protocol/messages.js';
+import type { Findings } from './findings.js';
+import { LocksView } from './locks/view.js';
+import type { Server } from './server.js';
 
 /** A change of branch creates and deletes many files at once. */
 const PAUSE_MS = 300;
@@ -44,7 +44,8 @@ export class WorkspaceScan implements Disposable {
     const relist = (uri?: Uri): void => {
       if (!this.#isActive || (uri && isInstalled(uri.path))) return;
       clearTimeout(this.#timer);
-      this.#timer = setTimeout(() => void this.#sendFiles(), PAUSE_MS);
+      // A request fails only if the server has ended, and its restart lists the files again.
+      this.#timer = setTimeout(() => void this.#sendFiles().catch(() => undefined), PAUSE_MS);
     };
     this.#subscriptions = Disposable.from(
       this.#view,
@@ -65,7 +66,7 @@ export class WorkspaceScan implements Disposable {
       server.onDidUpdateScan((update) => {
         if (!this.#isActive) return;
         this.#showFindings(update.results);
-        this.#view.update(update);
+        this.#view.update(update.isComplete ? update : null);
       }),
     );
   }
@@ -110,7 +111,9 @@ export class WorkspaceScan implements Disposable {
       void askForFolder();
       return undefined;
     }
-    const uris = await findSourceFiles(token);
+    const { client } = this.#server;
+    await client.start();
+    const uris = await client.sendRequest(ListFilesRequest);
     if (token.isCancellationRequested) return undefined;
     if (uris.length === 0) {
       void window.showInformationMessage(
@@ -118,8 +121,6 @@ export class WorkspaceScan implements Disposable {
       );
       return undefined;
     }
-    const { client } = this.#server;
-    await client.start();
     this.#findings.scanned.clear();
     this.#isActive = true;
     let reported = 0;
@@ -138,9 +139,10 @@ export class WorkspaceScan implements Disposable {
   }
 
   async #sendFiles(): Promise<void> {
-    const uris = this.#isActive ? await findSourceFiles() : [];
     const { client } = this.#server;
-    if (client.isRunning()) await client.sendNotification(ScanFilesNotification, { uris });
+    if (!client.isRunning()) return;
+    const uris = this.#isActive ? await client.sendRequest(ListFilesRequest) : [];
+    await client.sendNotification(ScanFilesNotification, { uris });
   }
 
   #showFindings(results: readonly ScannedFile[]): void {
@@ -164,12 +166,21 @@ async function askForFolder(): Promise<void> {
     await commands.executeCommand('vscode.openFolder');
 }
 
-async function showSummary({ findings, files, looked, unchecked, ms, cancelled }: ScanResult): Promise<void> {
-  const facts = [findings, files, looked, (ms / 1000).toFixed(1)];
-  const summary = cancelled
+async function showSummary(result: ScanResult): Promise<void> {
+  const { findings, files, looked, unchecked, suppressed, ms, cancelled } = result;
+  const skipped = result.skipped.reduce((sum, { count }) => sum + count, 0);
+  if (skipped === looked && !cancelled) {
+    const reasons = result.skipped.map(({ reason }) => reason).join(' ');
+    await window.showWarningMessage(l10n.t('No file was checked. {0}', reasons));
+    return;
+  }
+  const facts = [findings, files, looked - skipped, (ms / 1000).toFixed(1)];
+  let message = cancelled
     ? l10n.t('Cancelled. Findings so far: {0}, in {1} of {2} files ({3} s).', ...facts)
     : l10n.t('Findings: {0}, in {1} of {2} files ({3} s).', ...facts);
-  const message = unchecked > 0 ? l10n.t('{0} Files not fully checked: {1}.', summary, unchecked) : summary;
+  if (suppressed > 0) message = l10n.t('{0} Suppressed findings: {1}.', message, suppressed);
+  if (unchecked > 0) message = l10n.t('{0} Files not fully checked: {1}.', message, unchecked);
+  if (skipped > 0) message = l10n.t('{0} Skipped files: {1}.', message, skipped);
   const show = l10n.t('Show Problems');
   const choice = await window.showInformationMessage(message, ...(findings > 0 ? [show] : []));
   if (choice === show) await commands.executeCommand('workbench.actions.view.problems');

@@ -1,0 +1,32 @@
+/** Lists the files of a workspace scan: those that `lockproof check` finds in the window's folders. */
+import {
+  canonicalPath,
+  compilePatterns,
+  decode,
+  isIgnored,
+  isInstalledFolder,
+  isTracked,
+  languageOfFile,
+} from 'eslint-plugin-lockproof/project';
+import { CLI_TEXTS, Discovery } from '../cli.js';
+import { uriOf } from '../folders.js';
+import type { Projects } from './projects.js';
+import type { Scope } from './types.js';
+
+const MODEL = {
+  canonicalPath,
+  compilePatterns,
+  decode,
+  isIgnored,
+  isInstalledFolder,
+  isTracked,
+  languageOfFile,
+};
+
+/** Returns sorted URIs. They include the folders that cannot be read, so that the scan lists those as not checked. */
+export function listFiles(_: Projects, { folders, language }: Pick<Scope, 'folders' | 'language'>): string[] {
+  const discovery = new Discovery(MODEL, () => false, CLI_TEXTS[language]);
+  for (const { path } of folders) discovery.add(path);
+  const unreadable = discovery.outcomes.filter(({ status }) => status === 'failed').map(({ path }) => path);
+  return [...discovery.files.keys(), ...unreadable].sort().map((path) => uriOf(path, folders));
+}
