@@ -24,7 +24,7 @@ const FILES = {
     '{ "name": "jobs", "private": true, "type": "module", "scripts": { "preinstall": "sh wait.sh" } }',
   'wait.sh': 'if [ -e ../slow ]; then echo "Compiling addon $$"; exec sleep 600; fi\n',
   '.gitignore': 'node_modules/\n*.tgz\n',
-  Dockerfile: 'FROM node:22\nWORKDIR /app\nCOPY package*.json ./\nRUN npm ci\nCOPY . .\n',
+  Dockerfile: 'FROM node:26\nWORKDIR /app\nCOPY package*.json ./\nRUN npm ci\nCOPY . .\n',
   'tsconfig.json':
     '{ "compilerOptions": { "strict": true, "module": "nodenext", "noEmit": true, "skipLibCheck": true, "types": ["node"] } }',
   '.npmrc': 'offline=true\naudit=false\nfund=false\nupdate-notifier=false\n',

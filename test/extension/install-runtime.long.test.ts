@@ -74,7 +74,7 @@ async function waitForChild(): Promise<number> {
 
 it("adds the runtime to the file's own package, after which the fix uses it", async () => {
   const project = await openProject({
-    Dockerfile: 'FROM node:22\nCOPY package*.json ./\nRUN npm ci\n',
+    Dockerfile: 'FROM node:26\nCOPY package*.json ./\nRUN npm ci\n',
   });
   expect(await project.isOffered()).toBe(true);
   expect(await project.install()).toBeNull();
@@ -147,7 +147,7 @@ it.each([
 
 it('says why, if it is asked for although Node.js is too old', async () => {
   const { install, read } = await openProject({ '.nvmrc': '18\n' });
-  expect(await install()).toMatch(/Node\.js 20/);
+  expect(await install()).toMatch(/Node\.js 26/);
   expect(read('api/package.json')).toBe(MANIFEST);
 });
 

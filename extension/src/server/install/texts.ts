@@ -1,5 +1,6 @@
 /** The messages of the runtime's install. */
 import { message } from 'eslint-plugin-lockproof/text';
+import { MIN_NODE_MAJOR } from '../../../../eslint-plugin/dist/api/internal.js';
 import { DOCKER_TEXTS, INSTALL_TEXTS } from '../cli.js';
 
 export const catalog = {
@@ -13,8 +14,8 @@ export const catalog = {
   },
   isRunning: { en: 'Another install is still running.', zh: '另一个安装仍在进行。' },
   unusable: {
-    en: 'This fix cannot use it: the runtime needs Node.js 20 or later, and a client that it supports.',
-    zh: '这项修复用不上它：运行时需要 Node.js 20 或更高版本，以及它支持的客户端。',
+    en: `This fix cannot use it: the runtime needs Node.js ${MIN_NODE_MAJOR} or later, and a client that it supports.`,
+    zh: `这项修复用不上它：运行时需要 Node.js ${MIN_NODE_MAJOR} 或更高版本，以及它支持的客户端。`,
   },
   unsaved: {
     en: 'Save or discard your edits to package.json first.',
