@@ -51,7 +51,7 @@ function leavesRoomForWork(lock: KeyState, release: Command): boolean {
   const [start, end] = [siteWithin(request, lock.acquire), siteWithin(request, release)];
   const around = ancestorsOf(end);
   const program = around.at(-1);
-  const comments = (program?.type === 'Program' && program.comments) || [];
+  const comments = program?.type === 'Program' ? (program.comments ?? []) : [];
   // A comment in the branch of a refused request lies in a statement that has ended before the release.
   const earlier = around.flatMap((node) => (node.type === 'BlockStatement' ? node.body : []));
   return (

@@ -83,7 +83,7 @@ function listSources(root: Node): Node[] {
       ...callersOf(fn).calls.flatMap((call) => call.arguments),
       ...variableNamesIn(fn.body),
     ]),
-    ...members.flatMap((one) => (one.type === 'PropertyDefinition' && one.value) || []),
+    ...members.flatMap((one) => (one.type === 'PropertyDefinition' ? (one.value ?? []) : [])),
   ].map(rootOf);
 }
 
