@@ -435,9 +435,9 @@ test('`checkBackOff: false` accepts a release that only a failure skips', async 
     rules: { 'lockproof/require-release': ['warn', { checkBackOff: false }] },
   });
   expect(await program.findings('main.ts')).toEqual([]);
-  expect(await program.locks(['main.ts'])).toMatchObject([
-    { verdict: 'pass', basis: expect.arrayContaining([expect.objectContaining({ kind: 'retryDelay' })]) },
-  ]);
+  const [lock] = await program.locks(['main.ts']);
+  expect(lock?.verdict).toBe('pass');
+  expect(lock?.basis.map(({ kind }) => kind)).toContain('retryDelay');
 });
 
 test('a failing script that receives the token of a SET NX is a lock script', async () => {
