@@ -53,10 +53,10 @@ function readImportedNames(mainSources: readonly string[]): Set<string> {
  * Properties that the build shortens. Only the main entry writes and reads them: no user, client or other entry does.
  */
 const INTERNAL_PROPERTIES = `
-  acquisition admit affected borrowers callers calls cancel checkHeld checkLoss closeWhenIdle deferRelease
+  acquisition admit affected borrowers calls cancel checkHeld closeWhenIdle deferRelease
   detachIfOverdue distribution dropAbandonedBefore endReason expectStepWithin extend fences hasReceipt hold index
   isAbandoned isBorrowed isByToken isCancelled isEmpty isFirst isLeftToExpire isMock isRelease isReleaseDeferred
-  isWrapped item items lateMs lease leave leaveQueue legacyQueue lock locks majorityReplied maxPending members
+  isWrapped item items lateMs lease leaveQueue legacyQueue lock locks majorityReplied maxPending
   mixesReplies mode monotonic owned pause queue queueRequest queues receipts recordMissedVote recordReply recordTimeout
   scriptName sendAs sentAt shorten showsResends start startRenewing state stopsIfRefused takeAll timeoutMs trackRelease
   trackRenewal urgency waitedMs waiters wake wakeAll wall`;

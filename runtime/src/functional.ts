@@ -1,5 +1,5 @@
 /** The methods of `Locks` as functions that take the client first. */
-import type { LockKeys, OptionName, OptionsWithTtl } from './arguments.js';
+import type { LockKeys, OptionName, OptionsInput, OptionsWithTtl } from './arguments.js';
 import { adapterOf, type RedisClient } from './clients/index.js';
 import { getOrCreate } from './get-or-create.js';
 import type { LockLease } from './lease.js';
@@ -15,7 +15,7 @@ const locksOf = (client: RedisClient): Locks =>
 export async function tryAcquireLease<Names extends OptionName = OptionName>(
   client: RedisClient,
   key: LockKeys,
-  options: OptionsWithTtl<Names>,
+  options: OptionsInput & OptionsWithTtl<Names>,
 ): Promise<LockLease | null> {
   return locksOf(client).tryAcquire(key, options);
 }
@@ -24,7 +24,7 @@ export async function tryAcquireLease<Names extends OptionName = OptionName>(
 export async function acquireLease<Names extends OptionName = OptionName>(
   client: RedisClient,
   key: LockKeys,
-  options: OptionsWithTtl<Names>,
+  options: OptionsInput & OptionsWithTtl<Names>,
 ): Promise<LockLease> {
   return locksOf(client).acquire(key, options);
 }
@@ -33,7 +33,7 @@ export async function acquireLease<Names extends OptionName = OptionName>(
 export async function withLock<T, Names extends OptionName = OptionName>(
   client: RedisClient,
   key: LockKeys,
-  options: OptionsWithTtl<Names>,
+  options: OptionsInput & OptionsWithTtl<Names>,
   work: Work<T>,
 ): Promise<T> {
   return locksOf(client).withLock(key, options, work);
