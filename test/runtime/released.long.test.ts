@@ -81,7 +81,13 @@ function narrow(source: string): string {
       if (!text.includes(from)) throw new Error(`the released contract has no ${from}`);
       return text.replaceAll(from, to);
     },
-    source.replace('/somebody.js', '/other-client.js'),
+    source
+      .replace('/somebody.js', '/other-client.js')
+      // An upgrade step: a release with `throws` rejects with the client's own error.
+      .replace(
+        'expect(release).rejects.toThrow(LockUnavailableError)',
+        'expect(release).rejects.toThrow(Error)',
+      ),
   );
 }
 
