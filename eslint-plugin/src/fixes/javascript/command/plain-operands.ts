@@ -1,36 +1,36 @@
 /**
- * Without `throws`, the runtime's release takes an empty or missing token for a failed acquire, and refuses an object. With it, it
- * sends whatever the client has stored, such as the `''` of a header that was missing.
+ * The tokens that suit the runtime's release without `throws`. That release takes an empty or missing token for a failed acquire, and
+ * refuses an object. It also repeats a failed command, which would free a later lock with the same token.
  */
 import {
+  chainOf,
   evaluateAt,
   holdsOnEveryPath,
   isAcquire,
   type Site,
 } from '../../../project/description/sites/index.js';
 import { resolve } from '../../../semantic/resolution/values.js';
-import type { Part } from '../../../semantic/strings/evaluate.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import type { Node } from '../../../support/types.js';
-import { isNeverEmpty } from '../token/plan.js';
+import { isNeverEmpty, readsClockOrChance } from '../token/plan.js';
 
-/** True if there is an acquire, and each is shown to store a number, or a string that is never empty. */
-export function storesText(sites: readonly Site[]): boolean {
+/** True if there is an acquire, and each is shown to store a string or a number that its own request has made. */
+export function storesFreshText(sites: readonly Site[]): boolean {
   const acquires = sites.filter(isAcquire);
-  return acquires.length > 0 && acquires.every(alwaysStoresText);
+  return acquires.length > 0 && acquires.every((acquire) => holdsOnEveryPath(acquire, makesValue));
 }
 
-function alwaysStoresText(acquire: Site): boolean {
-  const { value } = acquire.use;
-  if (!value) return false;
-  return (
-    isText(resolve(value)) ||
-    holdsOnEveryPath(acquire, (site) => evaluateAt(site, value).some(isTextPart) || null)
-  );
+/** Null leaves the answer to the callers. */
+function makesValue(site: Site): true | null {
+  const { value } = site.use;
+  const functions = chainOf(site).map(({ call }) => functionOf(call));
+  const isFresh = (node: Node): boolean =>
+    functions.includes(functionOf(node)) &&
+    hasType(node, 'string', 'number') &&
+    isNeverEmpty(node) &&
+    nodesIn(node).some(readsClockOrChance);
+  const pieces = value ? [resolve(value), ...evaluateAt(site, value).map(({ node }) => node)] : [];
+  return pieces.some(isFresh) || null;
 }
-
-const isTextPart = (part: Part): boolean =>
-  'text' in part ? part.text !== '' && hasType(part.node, 'string', 'number') : isText(part.node);
-
-const isText = (node: Node): boolean =>
-  hasType(node, 'number') || (hasType(node, 'string') && isNeverEmpty(node));

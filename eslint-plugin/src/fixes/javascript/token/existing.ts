@@ -126,7 +126,7 @@ function findTokenInScope(
   return field && !isCleared ? existingRef(field, call) : null;
 }
 
-function isUncalledParameter(node: Node): boolean {
+export function isUncalledParameter(node: Node): boolean {
   const fn = asParameter(node)?.fn;
   return !!fn && callersOf(fn).calls.length === 0 && !callersOf(fn).escape;
 }

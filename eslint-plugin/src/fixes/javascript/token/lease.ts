@@ -32,6 +32,7 @@ import {
 } from '../text/edits.js';
 import { indentWithEdits } from '../text/indent.js';
 import type { Names } from '../text/names.js';
+import { isUncalledParameter } from './existing.js';
 import { TokenPlan } from './plan.js';
 import { bindResult } from './result-binding.js';
 
@@ -99,8 +100,9 @@ export function isPlainAcquire({ command: { options }, call, key, value }: JavaS
   return hasPlainOptions && isPlainCall && suitsRuntime(key) && !!value && isPure(value);
 }
 
-/** True if the key is shown to be one that a lease takes. */
-export const hasPlainKey = ({ key }: JavaScriptUse): boolean => hasType(key, 'string', 'number');
+/** True if every key that the project passes is shown to be one that a lease takes. */
+export const hasPlainKey = ({ key }: JavaScriptUse): boolean =>
+  hasType(key, 'string', 'number') || isUncalledParameter(key);
 
 /** True if the old value has no reader but the two commands, so that the lease's own token can take its place. */
 export function isValuePrivate({ acquire, release }: InlineLock): boolean {

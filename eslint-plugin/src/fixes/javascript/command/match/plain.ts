@@ -18,7 +18,7 @@ import { stringLiteral } from '../../text/edits.js';
 import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
 import type { LuaNote } from '../lua-notes.js';
-import { storesText } from '../plain-operands.js';
+import { storesFreshText } from '../plain-operands.js';
 import { suitsSuppliedClient } from '../supplied-client.js';
 import { stringRef, unquotedTextOf, type TokenRef } from '../token-ref.js';
 import {
@@ -107,7 +107,7 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     !(isDropped(call) || (isOnRoute(context, call) && isUnread));
   const isText =
     !!token.isLease ||
-    (hasType(use.key, 'string', 'number') && (!!context.changesValue || storesText(context.all)));
+    (hasType(use.key, 'string', 'number') && (!!context.changesValue || storesFreshText(context.all)));
   // Elsewhere, a release can leave a lost lease to the copy of a wrapper, which logs it.
   const needsOutcome = role === 'renew' || (!guard && !!context.read);
   const leader = use.isOfLeader && !guard ? site : undefined;

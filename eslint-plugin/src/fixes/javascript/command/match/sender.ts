@@ -62,7 +62,7 @@ export type DirectSender = {
 interface Needs extends LockContext {
   /** True if the code depends on an error from Redis. */
   readonly throws: boolean;
-  /** True if the key and the token are shown to be text. The runtime sends any others only with `throws`. */
+  /** True if the key and the token are shown to be text, and the token serves one acquire. Any others need `throws`. */
   readonly isText: boolean;
   /** True if a failure is no loss. The runtime and a local helper would report one. */
   readonly servesNonHolders: boolean;
