@@ -91,16 +91,22 @@ test("ioredis gives up on a moving slot in time for a release's second attempt",
   expect(Number(maxRedirections) * Number(retryDelayOnTryAgain)).toBeLessThan(COMMAND_TIMEOUT_MS / 2);
 });
 
+/** The runtime reads the timer of its time limits from `node:timers` when it loads. */
+const { startTimer, realTimer } = vi.hoisted(() => {
+  const timers = process.getBuiltinModule('node:timers');
+  const real = timers.setTimeout as (fn: () => void, ms: number) => NodeJS.Timeout;
+  const spy = vi.fn(real);
+  Object.assign(timers, { setTimeout: spy });
+  return { startTimer: spy, realTimer: real };
+});
+
 /** A busy machine delays each of ioredis's 16 retries, and their sum may then exceed the timeout of a release. */
 function extendCommandTimeout(): void {
-  const start = globalThis.setTimeout;
-  const spy = vi
-    .spyOn(globalThis, 'setTimeout')
-    .mockImplementation((fn, ms, ...args: unknown[]) =>
-      start(fn, ms === COMMAND_TIMEOUT_MS + 1 ? 30_000 : ms, ...args),
-    );
+  startTimer.mockClear();
+  startTimer.mockImplementation((fn, ms) => realTimer(fn, ms === COMMAND_TIMEOUT_MS + 1 ? 30_000 : ms));
   onTestFinished(() => {
-    spy.mockRestore();
+    expect(startTimer).toHaveBeenCalledWith(expect.any(Function), COMMAND_TIMEOUT_MS + 1);
+    startTimer.mockReset();
   });
 }
 
