@@ -16,7 +16,9 @@ it('lists a committed file that .gitignore matches, and no other ignored or vend
   execFileSync('git', ['init', '--quiet'], { cwd: folder });
   execFileSync('git', ['add', '--force', 'build/committed.js'], { cwd: folder });
   const server = await LanguageServer.start([folder, `${folder}/src`]);
-  onTestFinished(async () => void (await server.stop()));
+  onTestFinished(async () => {
+    await server.stop();
+  });
   const uris = await server.connection.sendRequest(ListFilesRequest);
   expect(uris.map((uri) => relative(folder, fileURLToPath(uri)))).toEqual([
     'bin/sweep',
