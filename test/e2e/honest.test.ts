@@ -155,7 +155,10 @@ it('calls a wrong lock suppressed if its rules have the level 0', async () => {
   await workbench.runCommand('Lockproof: Scan Workspace');
   await workbench.waitForNotification(/Suppressed findings: \d/);
   await workbench.lockRows.filter({ hasText: /order:lock:\*.*suppressed/ }).waitFor();
-  await workbench.lockRows.filter({ hasText: /spares the next holder.*suppressed/ }).waitFor();
+  await workbench.lockRows
+    .filter({ hasText: /spares the next holder.*suppressed/ })
+    .first()
+    .waitFor();
   await workbench.saveArtifact('suppressed');
   expect(await workbench.lockRows.locator('.codicon-pass').count()).toBe(0);
 });
