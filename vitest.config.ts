@@ -14,7 +14,7 @@ const ALONE = [
   'test/examples/playground.long.test.ts',
   'test/extension/time-limit.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
-  'test/runtime/{contexts,contract,end-of-lease,keep-lease,keep-lease-orders,lease,losses,own-commands,reentrancy,released.long,token-calls}.test.ts',
+  'test/runtime/{contexts,contract,end-of-lease,keep-lease,keep-lease-orders,lease,losses,own-commands,reentrancy,released.long,secret-keys,token-calls}.test.ts',
   'test/runtime/cli/ttl.test.ts',
   'test/runtime/waiting/beside-others.long.test.ts',
   // These work mostly in child processes, so they gain little from a shared worker. They use the cores while the runtime's files wait.

@@ -1,5 +1,6 @@
 /** Checks arguments. Each error names the argument, what was given and what is expected. */
 import type { LockLease } from './lease.js';
+import { showKey } from './show-key.js';
 
 /** Below this TTL, the margin for clock drift would leave almost no lease. */
 export const SHORTEST_TTL_MS = 100;
@@ -109,7 +110,7 @@ export function checkKeys(key: unknown): readonly string[] {
   const twice = keys.find((each) => !unseen.delete(each));
   return twice === undefined
     ? keys
-    : wrongType(`key ${JSON.stringify(twice)} appears twice in the list: give each once`);
+    : wrongType(`key "${showKey(twice)}" appears twice in the list: give each once`);
 }
 
 /** Converts a command argument to the string that Redis would receive. Returns null for other types and for binary data. */

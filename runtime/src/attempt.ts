@@ -9,6 +9,7 @@ import type { LockTarget, OwnedLock } from './keys.js';
 import type { Acquisition } from './lease-state.js';
 import { FOREIGN_FENCE } from './scripts/fence.js';
 import { ClientClosedError } from './scripts/run.js';
+import { showKey } from './show-key.js';
 import { newToken } from './token.js';
 
 /** A lease with less than this share of its TTL left is released and acquired again. */
@@ -69,7 +70,7 @@ export const isTransient = ({ cause }: LockUnavailableError): boolean =>
   !(cause instanceof ClientClosedError || isPermanent(cause));
 
 function findHint(text: string, { fences }: LockTarget): string | null {
-  const fenceKeys = fences.map((fence) => `"${fence}"`).join(', ');
+  const fenceKeys = fences.map((fence) => `"${showKey(fence)}"`).join(', ');
   if (text.includes(FOREIGN_FENCE)) return `${fenceKeys} was left unchanged: use another lock key`;
   const kind = kindOf(text);
   if (/\beval/i.test(text) && (kind === 'denied' || text.includes('unknown command'))) {

@@ -1,4 +1,5 @@
-/** The runtime's errors. Each has a stable `code`, and none contains a token. */
+/** The runtime's errors. Each has a stable `code`, and none contains a token or prints a secret of its key. */
+import { hideKeyIn, showKey } from './show-key.js';
 
 /** A code of {@link LockError}. */
 export type LockErrorCode =
@@ -18,14 +19,18 @@ export type LossCause =
 /** The base class of all lock errors. */
 export abstract class LockError extends Error {
   abstract readonly code: LockErrorCode;
-  /** The key of the lock. */
-  readonly key: string;
+  readonly #key: string;
 
   constructor(message: string, key: string, options?: { cause?: unknown }) {
     super(message, options);
     // Each class states its name, which a minifier would change.
     this.name = new.target.name;
-    this.key = key;
+    this.#key = key;
+  }
+
+  /** The whole key of the lock. It may hold a secret, so logs and JSON do not show it. */
+  get key(): string {
+    return this.#key;
   }
 }
 
@@ -39,7 +44,7 @@ export class LockBusyError extends LockError {
     const problem = isHeldByCaller
       ? `is already held by the caller itself${waited}: give the nested withLock { reentrant: lease }, or { reentrant: true }`
       : `is held by someone else${waited}`;
-    super(`the lock "${key}" ${problem}`, key);
+    super(`the lock "${showKey(key)}" ${problem}`, key);
   }
 }
 
@@ -57,7 +62,7 @@ export class LeaseLostError extends LockError {
     const paused = `the process was paused for ${String(Math.round(stalledMs))} ms`;
     const why = reason === 'stalled' ? paused : detail;
     const what = reason === 'released' ? 'has been released' : `was lost (${reason})`;
-    super(`the lease of "${key}" ${what}${why && `: ${why}`}`, key);
+    super(`the lease of "${showKey(key)}" ${what}${why && `: ${why}`}`, key);
     this.reason = reason;
     this.stalledMs = stalledMs;
   }
@@ -87,7 +92,7 @@ export class LockUnavailableError extends LockError {
   readonly action: string;
 
   constructor(key: string, action: string, cause: unknown) {
-    super(`could not ${action} "${key}": ${messageOf(cause)}`, key, { cause });
+    super(`could not ${action} "${showKey(key)}": ${hideKeyIn(messageOf(cause), key)}`, key, { cause });
     this.action = action;
   }
 }
@@ -98,7 +103,7 @@ export class LocksClosedError extends LockError {
   override readonly code = 'LOCKPROOF_CLOSED';
 
   constructor(key: string) {
-    super(`these locks are closed, so "${key}" is no longer available`, key);
+    super(`these locks are closed, so "${showKey(key)}" is no longer available`, key);
   }
 }
 

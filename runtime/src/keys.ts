@@ -2,6 +2,7 @@
 import { wrongType } from './arguments.js';
 import { membersOf, type RedisAdapter, type ScriptArgument } from './clients/adapter.js';
 import { companionStem, hashedPart, RESERVED_INFIX } from './companion.js';
+import { showKey } from './show-key.js';
 
 /** Stored formats: see docs/compatibility.md before changing one. */
 const QUEUE_SUFFIX = `${RESERVED_INFIX}v3:queue`;
@@ -64,7 +65,7 @@ export function receiptKeysOf({ redis, locks: [lock = ''] }: LockTarget, id: str
 
 const rejectStrayBrace = (key: string): never =>
   wrongType(
-    `key ${JSON.stringify(key)} has a brace that forms no hash tag, so its fence key cannot share its Cluster slot: ` +
+    `key "${showKey(key)}" has a brace that forms no hash tag, so its fence key cannot share its Cluster slot: ` +
       'use a key without braces or with a whole {tag}, or leave out fence: true',
   );
 
@@ -75,7 +76,7 @@ function checkSameSlot(locks: readonly string[], keyPrefix: string): void {
   const other = others.find((lock) => hashedPart(keyPrefix + lock) !== hashedPart(keyPrefix + first));
   if (other === undefined) return;
   wrongType(
-    `keys ${JSON.stringify(first)} and ${JSON.stringify(other)} may be in different slots of the Cluster, ` +
+    `keys "${showKey(first)}" and "${showKey(other)}" may be in different slots of the Cluster, ` +
       `which cannot lock them atomically: ${SAME_TAG_HINT}`,
   );
 }

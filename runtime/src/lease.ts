@@ -3,6 +3,7 @@ import { reportRelease, type ReleaseOutcome } from './commands/release.js';
 import type { LeaseLostError } from './errors.js';
 import type { LeaseState } from './lease-state.js';
 import type { SendAs } from './scripts/run.js';
+import { showKey } from './show-key.js';
 
 /**
  * One acquisition of a lock, returned by `acquire`, `tryAcquire` and `resume`, and passed to the work of `withLock`.
@@ -50,7 +51,7 @@ export class LockLease {
   get fence(): number {
     if (this.#state.owned.fences.length > 0) return this.#state.acquisition.fence;
     return wrongType(
-      `"${this.key}" was acquired without a fence: pass { fence: true } to createLocks or to the acquire`,
+      `"${showKey(this.key)}" was acquired without a fence: pass { fence: true } to createLocks or to the acquire`,
     );
   }
 

@@ -1,13 +1,12 @@
 /** Reports lost leases, as an event or else as a process warning. */
 import { channelOf, publish, type LockEvent, type Lost } from './events/publish.js';
 import { monotonicMs } from './node.js';
+import { showKey } from './show-key.js';
 import { emitWarning, WARNING_INTERVAL_MS } from './warnings.js';
 
 /** Subscribe with `node:diagnostics_channel`: each message is a {@link Lost}. */
 export const LOST_CHANNEL = channelOf('lost');
 
-/** A UUID, a long word with a digit, or a number. */
-const ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\b(?=[a-z]*\d)[a-z\d]{16,}|\d+/gi;
 /** Ids may also be names, so the patterns are limited too: for each first segment, and in all. */
 const MAX_PATTERNS_PER_PREFIX = 10;
 const MAX_PATTERNS = 50;
@@ -25,7 +24,7 @@ export function announce(event: LockEvent): void {
 
 /** Returns the keys for which a warning about `key` stands. Beyond a limit, that is a wider pattern. */
 function patternOf(key: string): string {
-  const pattern = key.replace(ID, '*');
+  const pattern = showKey(key).replace(/\d+/g, '*');
   if (named.has(pattern)) return pattern;
   if (named.size >= MAX_PATTERNS) return '*';
   const prefix = /^[^:/|]*[:/|]/.exec(pattern)?.[0];
@@ -43,7 +42,7 @@ function warn({ key, reason, at }: Lost): void {
   if (named.has(pattern)) return;
   named.add(pattern);
   const message =
-    `The lease of "${key}" was lost (${reason}, found at the ${at}); ${String(losses)} lost so far. ` +
+    `The lease of "${showKey(key)}" was lost (${reason}, found at the ${at}); ${String(losses)} lost so far. ` +
     `Another holder may have worked at the same time. Losses of "${pattern}" are reported once a minute: ` +
     `subscribe to the diagnostics channel "${LOST_CHANNEL}" to receive every loss.`;
   emitWarning('LOCKPROOF_LOST', message);

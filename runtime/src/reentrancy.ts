@@ -6,6 +6,7 @@ import type { LockTarget } from './keys.js';
 import type { LeaseState } from './lease-state.js';
 import { LockLease } from './lease.js';
 import { builtin } from './node.js';
+import { showKey } from './show-key.js';
 
 /** A lease, shared by the `withLock` that acquired it and by those that re-entered it. */
 export interface Hold {
@@ -94,7 +95,7 @@ export function findHoldToReenter(target: LockTarget, reentrant: true | object):
   hold.lease.throwIfLost();
   if (countCovered(hold.state, target) === target.locks.length) return hold;
   return wrongType(
-    `cannot re-enter "${target.key}": the caller already holds "${hold.lease.key}", which covers only some of these keys. ` +
+    `cannot re-enter "${showKey(target.key)}": the caller already holds "${showKey(hold.lease.key)}", which covers only some of these keys. ` +
       'Lock all of them in the outer call, or only the new ones here',
   );
 }

@@ -33,13 +33,13 @@ test('each lock is named, and again after a minute', async () => {
   expect(await lose(keys)).toEqual(keys);
 });
 
-test.each<[string, (i: number) => string]>([
-  ['numbers', String],
-  ['UUIDs', () => randomUUID()],
-  ['hashes', () => `0${randomBytes(12).toString('hex')}`],
-])('keys that differ in %s are one lock', async (_ids, idOf) => {
+test.each<[string, (i: number) => string, string]>([
+  ['numbers', String, 'order:0:lock'],
+  ['UUIDs', () => randomUUID(), 'order:*:lock'],
+  ['hashes', () => `0${randomBytes(12).toString('hex')}`, 'order:*:lock'],
+])('keys that differ in %s are one lock', async (_ids, idOf, shown) => {
   const keys = times(100, (i) => `order:${idOf(i)}:lock`);
-  expect(await lose([...keys, 'order:7:refund'])).toEqual([keys[0], 'order:7:refund']);
+  expect(await lose([...keys, 'order:7:refund'])).toEqual([shown, 'order:7:refund']);
 });
 
 test('keys that differ in names do not hide another lock', async () => {

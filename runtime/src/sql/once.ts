@@ -1,5 +1,6 @@
 /** Runs work once per idempotency key, in the transaction that records the key. */
 import { checkMs, checkWork, show, wrongType } from '../arguments.js';
+import { showKey } from '../show-key.js';
 import {
   beginTransaction,
   checkQueryable,
@@ -37,13 +38,17 @@ export interface OnceOutcome<T> {
 /** Another call with the same key is still running after `waitMs`. Retry later. */
 export class OnceInProgressError extends Error {
   readonly code = 'LOCKPROOF_IN_PROGRESS';
-  /** The idempotency key. */
-  readonly key: string;
+  readonly #key: string;
 
   constructor(key: string, waitMs: number) {
-    super(`another call with the key ${show(key)} is still running after ${waitMs} ms`);
+    super(`another call with the key "${showKey(key)}" is still running after ${waitMs} ms`);
     this.name = 'OnceInProgressError';
-    this.key = key;
+    this.#key = key;
+  }
+
+  /** The whole idempotency key. It may hold a secret, so logs and JSON do not show it. */
+  get key(): string {
+    return this.#key;
   }
 }
 
