@@ -35,6 +35,28 @@ test('a lock on a plain connection takes two commands', async () => {
   expect(send.mock.calls.map(([{ name }]) => name)).toEqual(['evalsha', 'evalsha']);
 });
 
+test('a first acquire runs before QUIT on a server without scripts', async () => {
+  const client = connect();
+  const other = await createClient({ url: server.url }).connect();
+  await redis.script('FLUSH');
+  const [lease] = await Promise.all([tryAcquireLease(client, 'first', TTL), client.quit()]);
+  expect(await redis.get('first')).toBe(lease?.token);
+  await redis.script('FLUSH');
+  const [second] = await Promise.all([tryAcquireLease(other, 'second', TTL), other.close()]);
+  expect(await redis.get('second')).toBe(second?.token);
+});
+
+test('so does the first acquire after a reconnect', async () => {
+  const client = connect();
+  for (let round = 0; round < 2; round++) await withLock(client, 'again', TTL, () => undefined);
+  await redis.script('FLUSH');
+  await new Promise((ready) => {
+    client.once('ready', ready).disconnect(true);
+  });
+  const [lease] = await Promise.all([tryAcquireLease(client, 'again', TTL), client.quit()]);
+  expect(await redis.get('again')).toBe(lease?.token);
+});
+
 test("the release of an application's token is short, and runs before QUIT on a server without scripts", async () => {
   const client = connect();
   await releaseLease(client, 'warm', 'token');

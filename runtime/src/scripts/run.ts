@@ -60,8 +60,9 @@ export function runScript(
   const id = script.echoesId ? newCommandId() : null;
   const argv = id ? [...args, id] : args;
   const verify = id ? (reply: unknown): unknown => verifyReply(redis, id, reply) : null;
-  const isFirstRelease = isRelease && markFirstUse(redis, script);
-  const how = isFirstRelease ? asText(sendAs) : sendAs;
+  // The server may lack the script, and a second round trip would wait behind the caller's next command, such as QUIT or BLPOP.
+  const isFirstUse = (isRelease || template === ACQUIRE) && markFirstUse(redis, script);
+  const how = isFirstUse ? asText(sendAs) : sendAs;
   if (redis.onPrimary && CONFIRMING.includes(script.name))
     return redis.onPrimary(() => send(redis, script, keys, argv, how, null)).then(verify, recover);
   return send(redis, script, keys, argv, how, verify, recover);
