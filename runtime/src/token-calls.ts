@@ -9,7 +9,7 @@ import {
   type LockKey,
   type LockKeys,
 } from './arguments.js';
-import { membersOf, stringifyNumber, type RedisAdapter, type ScriptArgument } from './clients/adapter.js';
+import { membersOf, toSingleArgument, type RedisAdapter, type ScriptArgument } from './clients/adapter.js';
 import { adapterOf, type RedisClient } from './clients/index.js';
 import { lossOf, reportRelease, sendRelease, type ReleaseOutcome } from './commands/release.js';
 import { sendRenew, sendSetTtl } from './commands/renew.js';
@@ -90,7 +90,7 @@ function resolveStoredLock(
   if (isNullish(token) && member?.isMock?.()) return null;
   if (!isOwnCommand && toRedisString(token) === null && !ArrayBuffer.isView(token))
     wrongType(`token must be a string, a number or a buffer, got ${typeof token}`);
-  const stored = typeof token === 'bigint' ? String(token) : (member?.toArgument ?? stringifyNumber)(token);
+  const stored = typeof token === 'bigint' ? String(token) : (member?.toArgument ?? toSingleArgument)(token);
   if (stored === null) return null;
   if (!isOwnCommand || Array.isArray(key) || toRedisString(key)) return resolveTokenCall(redis, key, stored);
   // No lease can have a key that is empty or no text, so it has no waiters either. It is only handed on to the client.
@@ -112,7 +112,7 @@ export function releaseLease(
  * Releases a lock whose token you have stored yourself.
  *
  * @param token the value that the acquire stored. For null, undefined, false or `''`, nothing is sent and the reason is `absent`.
- *   With `throws: true`, `''` is sent, and so is what your client stores for null and undefined
+ *   With `throws: true`, `''` is sent, and so is what your client stores for null and undefined; what it cannot store is `absent`
  * @throws TypeError for wrong arguments
  * @throws your client's error, or LockUnavailableError for a quorum, only with `throws: true`. The lock may stay until its TTL ends
  */

@@ -126,6 +126,23 @@ describe.each(Object.keys(startTopology) as TopologyName[])('%s', (name) => {
       expect(await observer.getdel(fullKey)).toBe('other');
     });
 
+    test.runIf(/ioredis|iovalkey|node-redis/.test(kind.library))(
+      'a token that its SET cannot store as one value holds nothing',
+      async () => {
+        const losses = hear('lost');
+        const tokens: unknown[] = [['t', 'x'], ['t'], [], { toString: 1 }, Object.create(null), () => 't'];
+        if (kind.library.includes('node-redis')) tokens.push(true, { value: 't' }, new Uint8Array([116]));
+        await observer.set(fullKey, 't');
+        for (const token of tokens as StoredToken[]) {
+          expect(await release(client, key, token)).toEqual({ released: false, reason: 'absent' });
+          expect(await renew(client, key, token)).toBe(false);
+        }
+        expect(losses).toEqual([]);
+        expect(await observer.pttl(fullKey)).toBe(-1);
+        await observer.del(fullKey);
+      },
+    );
+
     test("rejects with the client's error if Redis refuses, without the token", async () => {
       await observer.rpush(fullKey, 'a list');
       const reader = client as unknown as Record<'get' | 'getBuffer', (key: string) => Promise<unknown>>;

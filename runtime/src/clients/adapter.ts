@@ -44,7 +44,7 @@ interface Connection {
   readonly maxPending?: number | undefined;
   /**
    * @internal Returns what a script has to be given to receive the value that the client's SET stores, or null if it stores none. By
-   * default, `stringifyNumber`.
+   * default, `toSingleArgument`.
    */
   readonly toArgument?: (token: ScriptArgument | null | undefined) => ScriptArgument | null;
 }
@@ -82,9 +82,11 @@ export interface QuorumAdapter extends Connection {
 export const membersOf = (redis: RedisAdapter): readonly ClientAdapter[] =>
   'nodes' in redis ? redis.nodes : [redis];
 
-/** The SET of node-redis stores the digits of a number, which its EVAL refuses. It refuses null and undefined, as Bun's does. */
-export const stringifyNumber = (token: ScriptArgument | null | undefined): ScriptArgument | null =>
-  typeof token === 'number' ? String(token) : (token ?? null);
+/** A SET stores the digits of a number, which some EVALs refuse. A list is no token: ioredis would send its first element as one. */
+export function toSingleArgument(token: ScriptArgument | null | undefined): ScriptArgument | null {
+  if (Array.isArray(token) || typeof token === 'function') return null;
+  return typeof token === 'number' ? String(token) : (token ?? null);
+}
 
 /** The property under which a custom client, such as `InMemoryRedis`, provides its adapter. */
 export const ADAPTER = Symbol.for('lockproof.adapter');

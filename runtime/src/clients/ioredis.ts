@@ -1,7 +1,8 @@
 /** ioredis 5 and 6 and iovalkey, single and Cluster. The library routes by KEYS[1] and puts its keyPrefix before each key. */
 import type { Writable } from 'node:stream';
 import { systemClock } from '../clock.js';
-import type { ClientAdapter, ScriptArgument } from './adapter.js';
+import { orUndefined } from '../proxies.js';
+import { toSingleArgument, type ClientAdapter, type ScriptArgument } from './adapter.js';
 import { followSentinels, type SentinelClient } from './sentinel.js';
 import { detectStandIn } from './stand-ins.js';
 
@@ -52,6 +53,13 @@ const SUBSCRIBER_OPTIONS = {
   failoverDetector: false,
 };
 
+export function toIoredisArgument(token: ScriptArgument | null | undefined): ScriptArgument | null {
+  // Versions 5 and 6 write a number above the safe integers differently, so that is left to them.
+  if (typeof token === 'number' || ArrayBuffer.isView(token)) return token;
+  // The library stores the text of an object, and some objects have none, such as `{ toString: 1 }`.
+  return orUndefined(() => String(token as unknown)) === undefined ? null : toSingleArgument(token ?? '');
+}
+
 export function ioredis(client: IoredisClient): ClientAdapter {
   const callable = client as unknown as Callable;
   const joinBatch = batchWrites(callable);
@@ -75,8 +83,7 @@ export function ioredis(client: IoredisClient): ClientAdapter {
     isMock: () => shaScripts !== undefined || standIn.isMock(),
     eval: (script, keys, args) => callable.eval(script, keys.length, ...keys, ...args),
     evalSha,
-    // Versions 5 and 6 write a number above the safe integers differently, so that is left to them.
-    toArgument: (token) => token ?? '',
+    toArgument: toIoredisArgument,
     isCluster: callable.isCluster === true,
     subscribe(channel, onMessage, onEnd) {
       let subscriber: SubscribingClient | undefined;

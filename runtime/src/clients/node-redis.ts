@@ -48,6 +48,12 @@ const FAILOVER_REFUSAL =
   'a failover client of node-redis picks its database in each process, so a lock could have one holder on each: ' +
   'pass a client of one database, such as createClient({ url })';
 
+/** The library's SET takes only strings, numbers and Buffers. */
+export function toNodeRedisArgument(token: ScriptArgument | null | undefined): ScriptArgument | null {
+  if (typeof token === 'string' || typeof token === 'number') return String(token);
+  return builtin('node:buffer')?.Buffer.isBuffer(token) ? (token as Uint8Array) : null;
+}
+
 export function nodeRedis(client: NodeRedisClient): ClientAdapter {
   const callable = client as unknown as Callable;
   const failover = callable._mgr;
@@ -72,6 +78,7 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
     isDirect: callable.unref !== undefined || 'totalClients' in client,
     isCluster,
     mixesReplies: true,
+    toArgument: toNodeRedisArgument,
     maxPending: callable.options?.commandsQueueMaxLength,
     // A pool and a sentinel can't be duplicated.
     ...((callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),

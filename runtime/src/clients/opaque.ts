@@ -4,8 +4,9 @@
  */
 import { systemClock } from '../clock.js';
 import { orUndefined } from '../proxies.js';
-import { stringifyNumber, type ClientAdapter, type ScriptArgument } from './adapter.js';
-import { carryKeys } from './node-redis.js';
+import type { ClientAdapter, ScriptArgument } from './adapter.js';
+import { toIoredisArgument } from './ioredis.js';
+import { carryKeys, toNodeRedisArgument } from './node-redis.js';
 import { hasMockFunction } from './stand-ins.js';
 
 /** A mock needs only `eval`, as ioredis defines it. */
@@ -70,8 +71,13 @@ export function opaque(client: object): ClientAdapter {
     mixesReplies: true,
     mayBeMock: true,
     isMock: () => hasMockFunction(client, 'eval'),
-    // The client behind the wrapper may be ioredis.
-    toArgument: (token) => stringifyNumber(token) ?? '',
+    toArgument(token) {
+      if (known === asNodeRedis) return toNodeRedisArgument(token);
+      // The client behind the wrapper may be ioredis, or still turn out to be node-redis, whose EVAL refuses these types.
+      return typeof token === 'number' || typeof token === 'boolean'
+        ? String(token)
+        : toIoredisArgument(token);
+    },
     async eval(script, keys, args) {
       if (known) return await known(invoke, script, keys, args);
       const made = orUndefined(() => invoke('createScript', ''));
