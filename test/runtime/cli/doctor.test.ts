@@ -63,10 +63,11 @@ test('the rights are those of the user, on the keys that it may write', async ()
   onTestFinished(() => {
     redis.disconnect();
   });
-  await redis.call('ACL', 'SETUSER', 'shop', 'on', '>secret', '~order:*', '&*', '+@all', '-eval');
+  await redis.call('ACL', 'SETUSER', 'shop', 'on', '>secret', '~order:*', '&*', '+@all');
   const ofShop = url.replace('//', '//shop:secret@');
   const elsewhere = await examine(ofShop);
   expect(problemsIn(elsewhere.report).join()).toMatch(/^rights: NOPERM .*key/);
+  await redis.call('ACL', 'SETUSER', 'shop', '-eval');
   const own = await examine(ofShop, '--prefix', 'order:');
   expect(problemsIn(own.report).join()).toMatch(/^rights: NOPERM .*eval/);
   expect(JSON.stringify([elsewhere, own])).not.toContain('secret');

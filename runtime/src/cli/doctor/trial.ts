@@ -17,8 +17,7 @@ const CHANNEL = 'lockproof:doctor';
 export type Trial = Readonly<Record<'lock' | 'fence' | 'wakeUp', string | null>>;
 
 export async function runTrial(connection: RedisConnection, key: string): Promise<Trial> {
-  // The runtime needs EVAL after every restart, even if the scripts are cached now.
-  const lock = (await tryLock(connection, key, {})) ?? (await tryLock(connection, key, { uncached: true }));
+  const lock = await tryLock(connection, key, { fence: false });
   if (lock !== null) return { lock, fence: null, wakeUp: null };
   return {
     lock,
@@ -30,14 +29,13 @@ export async function runTrial(connection: RedisConnection, key: string): Promis
 async function tryLock(
   connection: RedisConnection,
   key: string,
-  { uncached = false, fence = false },
+  { fence }: { fence: boolean },
 ): Promise<string | null> {
   const usedKeys = new Set([key]);
   const errors: string[] = [];
   const adapter = createAdapter(async (command, args) => {
     const success = [args.at(-1), 1];
     if (errors.length > 0) return success;
-    if (uncached && command === 'EVALSHA') throw new ReplyError('NOSCRIPT');
     for (const used of args.slice(2, 2 + Number(args[1]))) usedKeys.add(used);
     const reply = await connection.trySend(command, ...args);
     if (!(reply instanceof ReplyError)) return reply;
