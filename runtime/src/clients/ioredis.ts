@@ -57,7 +57,8 @@ export function toIoredisArgument(token: ScriptArgument | null | undefined): Scr
   // Versions 5 and 6 write a number above the safe integers differently, so that is left to them.
   if (typeof token === 'number' || ArrayBuffer.isView(token)) return token;
   // The library stores the text of an object, and some objects have none, such as `{ toString: 1 }`.
-  return orUndefined(() => String(token as unknown)) === undefined ? null : toSingleArgument(token ?? '');
+  const hasText = (value: unknown): boolean => orUndefined(() => String(value)) !== undefined;
+  return hasText(token) ? toSingleArgument(token ?? '') : null;
 }
 
 export function ioredis(client: IoredisClient): ClientAdapter {

@@ -51,7 +51,7 @@ const FAILOVER_REFUSAL =
 /** The library's SET takes only strings, numbers and Buffers. */
 export function toNodeRedisArgument(token: ScriptArgument | null | undefined): ScriptArgument | null {
   if (typeof token === 'string' || typeof token === 'number') return String(token);
-  return builtin('node:buffer')?.Buffer.isBuffer(token) ? (token as Uint8Array) : null;
+  return builtin('node:buffer')?.Buffer.isBuffer(token) ? token : null;
 }
 
 export function nodeRedis(client: NodeRedisClient): ClientAdapter {
