@@ -94,6 +94,10 @@ export const PREMISE_DOUBTS = {
     en: 'Your tests get another module in place of the client, which has to answer the new commands',
     zh: '测试中的客户端被换成了另一个模块，它必须能应答新的命令',
   },
+  ttlMayBeMissing: {
+    en: 'This TTL may be no number, which Redis refused, and which may now delete the lock or throw',
+    zh: '这个 TTL 可能不是数字；Redis 原本会拒绝它，现在它可能删除锁或抛出错误',
+  },
   ttlMayBeZero: {
     en: 'This TTL may be 0 or less, which EXPIRE accepts and SET refuses',
     zh: '这个 TTL 可能小于或等于 0；EXPIRE 接受这样的值，SET 则会报错',

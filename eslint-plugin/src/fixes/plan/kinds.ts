@@ -145,7 +145,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
       ...CLIENT,
       ...DIRECTIVES,
       'The operands are what that client accepts, and what it has stored.': [
-        noted('idOfInstance', 'ownerAssumed', 'unknownUse'),
+        noted('idOfInstance', 'ownerAssumed', 'ttlMayBeMissing', 'unknownUse'),
         doubt('ownerUnset', ({ acquires }, { draft }) =>
           draft.tokenRoutes ? [] : acquires.flatMap(listUnsetOwners),
         ),

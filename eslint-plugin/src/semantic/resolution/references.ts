@@ -10,6 +10,7 @@ import type { ClassNode, FunctionNode, Node, Span } from '../../support/types.js
 import { signaturesOf } from '../types/contracts.js';
 import { targetOf, valuesOf } from './definitions.js';
 import {
+  asParameter,
   invocationOf,
   isInvocation,
   isOptional,
@@ -318,4 +319,10 @@ function mayStandFor(node: Node, fn: FunctionNode, reach: Reach): boolean {
       /^(?:bind|call|apply)$/.test(propertyName(node.parent) ?? '');
   // A wider reach would let each search of callers start another, without a bound.
   return isCalled && !(node.type === 'MemberExpression' && hasOwnLocks(node.object, reach));
+}
+
+/** True for a parameter that no code of the project gives a value. */
+export function isUncalledParameter(node: Node): boolean {
+  const fn = asParameter(node)?.fn;
+  return !!fn && callersOf(fn).calls.length === 0 && !callersOf(fn).escape;
 }

@@ -4,7 +4,6 @@ import { classOf, membersOf, unwrap } from '../syntax/ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import { soleValueOf } from '../resolution/values.js';
 import { bindingOf } from '../syntax/variables.js';
-import { memoize } from '../memoize.js';
 
 type TypeNode = TSESTree.TypeNode;
 
@@ -29,23 +28,6 @@ export function annotationOf(node: Node): TypeNode | null {
   const parameter = soleValueOf(node);
   return parameter?.type === 'Identifier' ? (parameter.typeAnnotation?.typeAnnotation ?? null) : null;
 }
-
-/** True if its type is the project's own, such as a small interface, which the runtime's parameter type would reject. */
-export function hasOwnShape(expression: Node): boolean {
-  const outer = expression.type === 'TSAsExpression' ? expression.typeAnnotation : null;
-  const type = outer ?? annotationOf(unwrap(expression));
-  return !!type && isOwnShape(type);
-}
-
-const isOwnShape = memoize((type: TypeNode): boolean => {
-  if (type.type === 'TSTypeLiteral') return true;
-  if (type.type === 'TSUnionType') return type.types.some((part) => isOwnShape(part));
-  if (type.type !== 'TSTypeReference' || type.typeName.type !== 'Identifier') return false;
-  if (type.typeName.name === 'Pick') return true;
-  const declared = declaredType(type);
-  if (declared?.type === 'TSTypeAliasDeclaration') return isOwnShape(declared.typeAnnotation);
-  return declared?.type === 'TSInterfaceDeclaration' && declared.extends.length === 0;
-}, false);
 
 /** The one name in a type, also in `Redis | null`. */
 export function namedType(type: TypeNode | null): TSESTree.Identifier | null {

@@ -30,6 +30,8 @@ export function mergeChainedCheck({ use, read, uses, acquires }: Check): Draft |
   const then = chainedCall(read.call);
   const [callback, onError] = then && calleeName(then) === 'then' ? then.arguments : [];
   if (!callback || !isFunction(callback) || onError || functionOf(use.call) !== callback) return null;
+  // A count in place of the DEL's promise would not fit a declared result.
+  if (callback.returnType && !callback.async) return null;
   const [parameter, further] = callback.params;
   const [value, another] = readsOfName(parameter);
   const comparison = value?.parent;

@@ -44,7 +44,8 @@ import { holderOf, isDropped } from '../../../semantic/flow/reply-uses.js';
 import { commandAt, fileOf, isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { onlyStatementOf } from '../../../semantic/syntax/statements.js';
 import { targetsOf } from '../../../semantic/resolution/targets.js';
-import { annotationOf, hasOwnShape } from '../../../semantic/types/type-annotations.js';
+import { hasOwnShape } from '../../../semantic/types/own-shape.js';
+import { annotationOf } from '../../../semantic/types/type-annotations.js';
 import { importOf, resolve } from '../../../semantic/resolution/values.js';
 import { asConstant, bindingOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -53,7 +54,7 @@ import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
 import { operandText } from '../text/edits.js';
 import { namesSameAt } from '../text/names.js';
 import { isOfOtherClient, listCustomSettings } from './custom-client.js';
-import { isOpaqueProxy } from './proxy.js';
+import { isOpaqueProxy, replacesSending } from './proxy.js';
 import { listOtherTargets } from '../wrapper/implementations.js';
 import { listDeclaredTypes } from '../wrapper/family.js';
 
@@ -194,7 +195,7 @@ export function traceClient(receiver: Node, call: CallExpression, isNodeStyle = 
   // A client that gets its commands as words may be hand-written, whatever else is installed.
   if (!traced && isWrittenAsRaw(calleeName(call) ?? '')) decline('otherClient', call);
   if (!library && storesObjects(receiver)) decline('otherClient', call);
-  return isKnown && !valuesOf(receiver).some(isOpaqueProxy)
+  return isKnown && !valuesOf(receiver).some(isOpaqueProxy) && !replacesSending(call)
     ? { library, certainty: traced ? 'traced' : 'inferred', doubts: [] }
     : { library, certainty: 'guessed', doubts: [caveatAt('unknownClient', call)] };
 }

@@ -12,14 +12,17 @@ import { resolve } from '../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { operandText } from '../text/edits.js';
 
-/** The runtime refuses shorter leases. */
+/** The runtime refuses shorter and longer leases. */
 const MIN_LEASE_MS = 100;
+const MAX_LEASE_MS = 100 * 365 * 24 * 3_600_000;
 
 export interface Ttl {
   /** An expression in milliseconds. */
   readonly text: string;
   readonly identity: string;
   readonly suitsLease: boolean;
+  /** The operand as the command has it. */
+  readonly node: Node;
 }
 
 /** The method that a call names, also through `promisify`, or the first word of a raw command. */
@@ -53,8 +56,11 @@ export function ttlOf({
     unwrap(node).type === 'Literal' ? String(ms) : `${writeFactor(node)} * 1000`;
   return {
     text: unit === 'ms' ? (writeNumber(node) ?? textOf(node)) : fromSeconds(),
+    node,
     identity: Number.isNaN(ms) ? identity + unit : String(ms),
-    suitsLease: Number.isNaN(ms) ? unit === 's' && hasType(node, 'number', 'string') : ms >= MIN_LEASE_MS,
+    suitsLease: Number.isNaN(ms)
+      ? unit === 's' && hasType(node, 'number', 'string')
+      : ms >= MIN_LEASE_MS && ms <= MAX_LEASE_MS,
   };
 }
 

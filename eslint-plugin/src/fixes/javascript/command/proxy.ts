@@ -1,5 +1,5 @@
 /**
- * Whether a proxy around a client treats every command alike. A fix sends EVAL where the code sent DEL, so a proxy that prefixes
+ * Whether a proxy around a client, or an override within it, treats every command alike. A fix sends EVAL where the code sent DEL, so a proxy that prefixes
  * the keys of some commands would send the release to another key.
  *
  *     get: (_, name) => connect()[name]                                    forwards
@@ -12,13 +12,22 @@ import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.js';
 import { logCallAround } from '../../../semantic/flow/trace.js';
-import { targetOf, type Definition } from '../../../semantic/resolution/definitions.js';
+import { isEmptyValue, targetOf, type Definition } from '../../../semantic/resolution/definitions.js';
 import { resolve } from '../../../semantic/resolution/values.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { isCallOf, stringValue, wrapped } from '../../../semantic/syntax/ast.js';
-import { parametersOf, patternOf } from '../../../semantic/syntax/functions.js';
+import { hasNodeOfType, nodesByName, nodesOfType, searchPrograms } from '../../../semantic/sources.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  isCallOf,
+  isWriteTarget,
+  stringValue,
+  wrapped,
+} from '../../../semantic/syntax/ast.js';
+import { parametersOf, patternOf, resultsOf } from '../../../semantic/syntax/functions.js';
 import { readsOfName } from '../../../semantic/syntax/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
+import { matching } from '../../../workspace/text-facts.js';
 
 /** True for a `new Proxy(…)` whose `get` trap is not shown to forward every command as it is. */
 export function isOpaqueProxy({ node }: Definition): boolean {
@@ -37,7 +46,8 @@ function forwardsAll(trap: FunctionNode): boolean {
   return (
     reads.some(selectsMember) &&
     reads.every((read) => selectsMember(read) || tellsNoCommand(read)) &&
-    nodesIn(trap.body).filter(isFunction).every(passesArgumentsOn)
+    nodesOfType(trap.body, 'CatchClause').every((handler) => hasNodeOfType(handler, 'ThrowStatement')) &&
+    resultsOf(trap).every(isMemberAsItIs)
   );
 }
 
@@ -57,19 +67,38 @@ function tellsNoCommand(name: Node): boolean {
   return other !== null && !commandSpec(other.toLowerCase());
 }
 
-/** True for a function without parameters, and for one that only hands its `...args` to a call. */
-function passesArgumentsOn({ params: [first], parent }: FunctionNode): boolean {
-  // The handler of a promise gets the reply or the error, and not the command's arguments.
-  if (!first || isCallOf(parent, ['catch', 'then'])) return true;
+/** True for what a trap returns if that is the client's member, bound or in a function that only calls it. */
+function isMemberAsItIs(result: Node): boolean {
+  const node = resolve(result);
+  if (node.type === 'ConditionalExpression') return [node.consequent, node.alternate].every(isMemberAsItIs);
+  if (isFunction(node)) return resultsOf(node).every((reply) => isCallOfMember(reply, node));
+  if (node.type !== 'CallExpression') return node.type === 'MemberExpression' || isEmptyValue(node);
+  const bound = calleeName(node) === 'bind' && node.arguments.length === 1 && calledOn(node);
+  return bound ? isMemberAsItIs(bound) : qualifiedNameOf(node.callee) === 'Reflect.get';
+}
+
+/** True for a call that gets the function's `...args` and nothing else, also once a connection is ready. */
+function isCallOfMember(reply: Node, fn: FunctionNode): boolean {
+  const call = resolve(reply);
+  if (call.type === 'AwaitExpression') return isCallOfMember(call.argument, fn);
+  if (call.type !== 'CallExpression') return false;
+  const [first, second] = call.arguments;
+  if (calleeName(call) === 'then' && first && isFunction(first) && !second)
+    return resultsOf(first).every((inner) => isCallOfMember(inner, fn));
+  const [rest] = fn.params;
+  const spread = first?.type === 'SpreadElement' && !second ? first.argument : undefined;
+  const list = isCallOf(call, ['apply']) ? call.arguments.at(-1) : spread;
   return (
-    first.type === 'RestElement' &&
-    readsOfName(first.argument).every((read) => {
-      const user = wrapped(read).parent;
-      const isOnlyArgument =
-        user?.type === 'SpreadElement' &&
-        user.parent.type === 'CallExpression' &&
-        user.parent.arguments.length === 1;
-      return isOnlyArgument || isCallOf(user, ['apply']) || !!logCallAround(read);
-    })
+    rest?.type === 'RestElement' &&
+    readsOfName(rest.argument).every((read) => wrapped(read) === list || logCallAround(read)) &&
+    !!list
   );
 }
+
+const MAY_REPLACE_SENDING = matching(/\bsuper\.sendCommand\(|\.sendCommand =[^=]/);
+
+/** True if the project overrides the method through which a client sends each command. */
+export const replacesSending = (from: Node): boolean =>
+  searchPrograms(from, 'sendCommand', MAY_REPLACE_SENDING)
+    .flatMap((program) => nodesByName(program).get('sendCommand') ?? [])
+    .some((node) => (node.type === 'MethodDefinition' ? !!classOf(node)?.superClass : isWriteTarget(node)));

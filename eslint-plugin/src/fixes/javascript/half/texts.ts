@@ -11,8 +11,8 @@ export const LONE_ACQUIRE_CHANGES = {
     zh: '还有其他代码在使用这个键，而它现在保存的是随机令牌',
   },
   leaseTtl: {
-    en: 'The TTL of a lease has to be an integer of at least 100 ms',
-    zh: '租约的 TTL 必须是不小于 100 毫秒的整数',
+    en: 'The TTL of a lease has to be an integer between 100 ms and 100 years',
+    zh: '租约的 TTL 必须是介于 100 毫秒和 100 年之间的整数',
   },
   returnsLease: {
     en: 'The function now returns a lease or null, and its callers have to release that lease',

@@ -15,7 +15,7 @@ import {
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { activationOf, asParameter, invocationOf } from '../../../semantic/syntax/functions.js';
 import { storedIn } from '../../../semantic/resolution/members.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
+import { isUncalledParameter } from '../../../semantic/resolution/references.js';
 import { testsPresence } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.js';
@@ -124,11 +124,6 @@ function findTokenInScope(
       (write) => functionOf(write) === functionOf(call) && write.range[0] < call.range[0],
     );
   return field && !isCleared ? existingRef(field, call) : null;
-}
-
-export function isUncalledParameter(node: Node): boolean {
-  const fn = asParameter(node)?.fn;
-  return !!fn && callersOf(fn).calls.length === 0 && !callersOf(fn).escape;
 }
 
 const namesTime = words('time\\w*|date|now|stamp|deadline|until|expir\\w+|at$');

@@ -13,6 +13,7 @@ import { isDropped, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses
 import { fileOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings/evaluate.js';
+import { isUncalledParameter } from '../../../semantic/resolution/references.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import { bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
@@ -32,7 +33,6 @@ import {
 } from '../text/edits.js';
 import { indentWithEdits } from '../text/indent.js';
 import type { Names } from '../text/names.js';
-import { isUncalledParameter } from './existing.js';
 import { TokenPlan } from './plan.js';
 import { bindResult } from './result-binding.js';
 

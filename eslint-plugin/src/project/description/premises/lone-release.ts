@@ -6,7 +6,7 @@
  *     redis.eval(REVOKE, 1, `refresh:${refreshToken}`, user)     may be none
  */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
-import { hasLockWord, words } from 'lockproof-engine/vocabulary';
+import { hasLockWord, LOCK_API_NAMES, words } from 'lockproof-engine/vocabulary';
 import type { FileLock, LockCall } from '../../../locks/index.js';
 import { nodesOfType } from '../../../semantic/sources.js';
 import { functionsAround } from '../../../semantic/syntax/ast.js';
@@ -28,8 +28,10 @@ export function listUnnamedReleases(file: OpenFile, lock: FileLock): Objection[]
 }
 
 const isNamedAsRelease = ({ call, key }: LockCall): boolean =>
-  [
-    key,
-    ...functionsAround(call).map(functionName),
-    ...nodesOfType(call, 'Identifier').map(propertyName),
-  ].some((name) => !!name && (hasLockWord(name) || namesRelease(name)));
+  [key, ...nodesOfType(call, 'Identifier').map(propertyName)].some(
+    (name) => !!name && (hasLockWord(name) || namesRelease(name)),
+  ) ||
+  // A `releaseSession` says what it releases, and that is no lock.
+  functionsAround(call)
+    .map(functionName)
+    .some((name) => !!name && (hasLockWord(name) || LOCK_API_NAMES.release.exact.test(name)));

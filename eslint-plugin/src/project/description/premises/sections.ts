@@ -4,10 +4,12 @@ import type { FileLock } from '../../../locks/index.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { isUncalledParameter } from '../../../semantic/resolution/references.js';
 import { soleValueOf } from '../../../semantic/resolution/values.js';
 import { commandAt, fileOf, nodesOfType, spanOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
 import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { hasType } from '../../../semantic/types/infer.js';
 import type { Node, Span } from '../../../support/types.js';
 import type { OpenFile } from '../../interfaces.js';
 import { listTriesAround } from '../errors.js';
@@ -32,6 +34,10 @@ export const listDoubtfulTtls = (file: OpenFile, edits: readonly Span[]): Object
   listReplaced(file, 'expire', edits)
     .flatMap((call) => commandAt(call)?.args[0] ?? [])
     .flatMap((at) => (isPositive(at) ? [] : { at }));
+
+/** False for a TTL that may be missing, such as one from a request. EXPIRE refuses that, but `null * 1000` deletes the key. */
+export const isShownTtl = (ttl: Node): boolean =>
+  hasType(ttl, 'number') || isPositive(ttl) || isUncalledParameter(ttl);
 
 const MAX_DEPTH = 8;
 const KEEPS_SIGN = /^(?:Math\.(?:ceil|min)|Number|String|parseInt|Number\.parseInt)$/;

@@ -15,13 +15,14 @@ import { statementOf, statementStartingWith } from '../../../../semantic/syntax/
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { mayImportRuntime, supportsRuntime } from '../../../manifest.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
 import type { LuaNote } from '../lua-notes.js';
 import { Names } from '../../text/names.js';
 import { ttlOf, type Ttl } from '../operands.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
+import { isShownTtl } from '../../../../project/description/premises/sections.js';
 import { isFloating } from '../../../../project/description/errors.js';
 import { matchLocalHelper, type LocalHelper } from './local-helper.js';
 import type { LockContext } from './plain.js';
@@ -82,6 +83,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const receiver = command.receiver ? matchClient(use, command.receiver, all) : { client: '' };
   const newValue = role === 'overwrite' ? matchNewValue(use, library) : null;
   const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
+  if (ttl && !isShownTtl(ttl.node)) doubts.push(caveatAt('ttlMayBeMissing', ttl.node));
   const requires = isOptionalChain(call) ? [receiver.client] : [];
   if (needs.takesFreeKey) {
     const script = { ...matchScript(channel, call, 'luaForNewValue'), ttl, takesFreeKey: true };
