@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
-import { recordRuns } from './test/support/run-recorder.js';
-import { Sequencer } from './test/support/sequencer.js';
-import { V8_FLAGS } from './test/support/v8-flags.js';
+import { recordRuns } from './test/support/run-recorder.ts';
+import { Sequencer } from './test/support/sequencer.ts';
+import { V8_FLAGS } from './test/support/v8-flags.ts';
 
 /**
  * Files that listen to process-wide events or change the clock get a process each; all others share one.

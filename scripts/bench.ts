@@ -1,7 +1,7 @@
 /** `npm run bench -- NAME [ARGUMENT…]`: builds, and runs one of the benchmarks that test/bench/README.md describes. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { npm } from './package/npm.js';
+import { npm } from './package/npm.ts';
 
 interface Benchmark {
   /** In `test/bench/`. */

@@ -20,7 +20,9 @@ const externalLibrary: Plugin = {
   setup(bundler) {
     bundler.onResolve({ filter: /^\.\.\// }, ({ path, resolveDir }) => {
       const module = relative(join(root, 'src'), resolve(resolveDir, path)).replaceAll(sep, '/');
-      return /^(?:\.\.|cli)\//.test(module) ? null : { path: `../esm/${module}`, external: true };
+      return /^(?:\.\.|cli)\//.test(module)
+        ? null
+        : { path: `../esm/${module.replace(/ts$/, 'js')}`, external: true };
     });
   },
 };

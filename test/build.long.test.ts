@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { updateStages } from '../scripts/build/update.js';
+import { updateStages } from '../scripts/build/update.ts';
 
 const TSC = join(import.meta.dirname, '../node_modules/typescript-7/bin/tsc');
 const root = mkdtempSync(join(tmpdir(), 'lockproof-build-'));

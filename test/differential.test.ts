@@ -1,8 +1,8 @@
 /** The oracle and the mutator of the differential test, on edits whose effect is known. */
 import { afterAll, expect, test } from 'vitest';
-import { generateMutants } from '../scripts/quality/differential/mutator/index.js';
-import { startOracle } from '../scripts/quality/differential/oracle/index.js';
-import { readSeeds, type Seed } from '../scripts/quality/differential/seeds.js';
+import { generateMutants } from '../scripts/quality/differential/mutator/index.ts';
+import { startOracle } from '../scripts/quality/differential/oracle/index.ts';
+import { readSeeds, type Seed } from '../scripts/quality/differential/seeds.ts';
 
 const oracle = await startOracle();
 afterAll(() => oracle.stop());

@@ -2,7 +2,7 @@
 import { Linter } from 'eslint';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { listMarkdownFiles, readPage, type Block } from './runtime/pages/page.js';
+import { listMarkdownFiles, readPage, type Block } from './runtime/pages/page.ts';
 
 /** The last edition whose whole syntax Node.js 20 has. */
 const NODE_20 = 2024;

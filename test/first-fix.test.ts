@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ESLint } from 'eslint';
 import { expect, test } from 'vitest';
-import { LINTER, project } from './runtime/cli/project.js';
-import { ownRedis } from './support/redis.js';
+import { LINTER, project } from './runtime/cli/project.ts';
+import { ownRedis } from './support/redis.ts';
 
 const root = join(import.meta.dirname, '..');
 const config = /```js\n([^]*?)```/.exec(readFileSync(join(root, 'README.md'), 'utf8'))?.[1] ?? '';

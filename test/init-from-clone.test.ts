@@ -4,14 +4,14 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { localize } from 'eslint-plugin-lockproof/text';
 import { afterEach, expect, test, vi } from 'vitest';
-import { chooseManager } from '../runtime/src/cli/install/choose-manager.js';
-import { CHOSEN_MANAGER, managerOf } from '../runtime/src/cli/project.js';
-import { installTarballs } from '../scripts/init/install.js';
-import { findOldEslint, planManifests, readTarget } from '../scripts/init/manifests.js';
-import { catalog } from '../scripts/init/texts.js';
-import { INIT, root } from './full/support.js';
-import { project } from './runtime/cli/project.js';
-import { INSTALL, installFakePnpm } from './support/fake-pnpm.js';
+import { chooseManager } from '../runtime/src/cli/install/choose-manager.ts';
+import { CHOSEN_MANAGER, managerOf } from '../runtime/src/cli/project.ts';
+import { installTarballs } from '../scripts/init/install.ts';
+import { findOldEslint, planManifests, readTarget } from '../scripts/init/manifests.ts';
+import { catalog } from '../scripts/init/texts.ts';
+import { INIT, root } from './full/support.ts';
+import { project } from './runtime/cli/project.ts';
+import { INSTALL, installFakePnpm } from './support/fake-pnpm.ts';
 
 const PLUGIN = 'eslint-plugin-lockproof';
 const WORKSPACE = {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { listMarkdownFiles, readPage, root } from './runtime/pages/page.js';
+import { listMarkdownFiles, readPage, root } from './runtime/pages/page.ts';
 
 const pages = new Map(listMarkdownFiles().map((file) => [file, readPage(file)]));
 

@@ -2,10 +2,10 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { MIN_NODE_MAJOR } from '../eslint-plugin/src/support/node-version.js';
-import { fixProject, manifest, type Files } from './eslint-plugin/fixes/fix-project.js';
-import { lockproofHere } from './runtime/cli/lockproof.js';
-import { project, WRONG } from './runtime/cli/project.js';
+import { MIN_NODE_MAJOR } from '../eslint-plugin/src/support/node-version.ts';
+import { fixProject, manifest, type Files } from './eslint-plugin/fixes/fix-project.ts';
+import { lockproofHere } from './runtime/cli/lockproof.ts';
+import { project, WRONG } from './runtime/cli/project.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const OLDER = MIN_NODE_MAJOR - 1;

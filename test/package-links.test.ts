@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { removeDeadLinks } from '../scripts/package/links.js';
+import { removeDeadLinks } from '../scripts/package/links.ts';
 
 const PACKED = ['README.md', 'docs/api.md', 'docs/api.zh-CN.md', 'skills/locks/SKILL.md'];
 

@@ -4,12 +4,12 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { checkOut } from '../scripts/quality/checkout.js';
-import { computeFigures, computeFixRate, countByCheck, countMutants } from '../scripts/quality/figures.js';
-import { countRepaired } from '../scripts/quality/fix-rate.js';
-import { parseLabels, readLabels, selectSample, SETS, WIDER_SET_SIZES } from '../scripts/quality/sample.js';
-import { score } from '../scripts/quality/score.js';
-import { listNewTypeErrors } from '../scripts/quality/type-errors.js';
+import { checkOut } from '../scripts/quality/checkout.ts';
+import { computeFigures, computeFixRate, countByCheck, countMutants } from '../scripts/quality/figures.ts';
+import { countRepaired } from '../scripts/quality/fix-rate.ts';
+import { parseLabels, readLabels, selectSample, SETS, WIDER_SET_SIZES } from '../scripts/quality/sample.ts';
+import { score } from '../scripts/quality/score.ts';
+import { listNewTypeErrors } from '../scripts/quality/type-errors.ts';
 
 describe('the code of a commit', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockproof-quality-'));

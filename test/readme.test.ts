@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
-import { newConfig } from '../runtime/src/cli/init/flat.js';
-import { wrapped } from '../runtime/src/cli/terminal.js';
-import { applyDiff } from './eslint-plugin/pages/diff.js';
-import { LINTER, project } from './runtime/cli/project.js';
-import { readMarkdown } from './support/markdown.js';
+import { newConfig } from '../runtime/src/cli/init/flat.ts';
+import { wrapped } from '../runtime/src/cli/terminal.ts';
+import { applyDiff } from './eslint-plugin/pages/diff.ts';
+import { LINTER, project } from './runtime/cli/project.ts';
+import { readMarkdown } from './support/markdown.ts';
 
 const root = join(import.meta.dirname, '..');
 const READMES = ['README.md', 'README.zh-CN.md'];

@@ -1,15 +1,15 @@
 /** The pipeline: prescan, explore paths, classify the keys on them, check each lock under injected faults. */
-import { checkPaths } from './check-paths.js';
-import type { Observer } from './checkers/result/collector.js';
-import type { AnalysisResult } from './checkers/result/findings.js';
-import { createContext } from './explore/execute.js';
-import { findGaps } from './explore/gaps.js';
-import { explore } from './explore/index.js';
-import { isLockFree } from './explore/prescan/lock-free-files.js';
-import type { AnalysisContext, Host } from './explore/trace.js';
-import { defectsWith, type Defect } from './knowledge/defects.js';
-import { NO_NAMES } from './models/index.js';
-import type { Program } from './syntax.js';
+import { checkPaths } from './check-paths.ts';
+import type { Observer } from './checkers/result/collector.ts';
+import type { AnalysisResult } from './checkers/result/findings.ts';
+import { createContext } from './explore/execute.ts';
+import { findGaps } from './explore/gaps.ts';
+import { explore } from './explore/index.ts';
+import { isLockFree } from './explore/prescan/lock-free-files.ts';
+import type { AnalysisContext, Host } from './explore/trace.ts';
+import { defectsWith, type Defect } from './knowledge/defects.ts';
+import { NO_NAMES } from './models/index.ts';
+import type { Program } from './syntax.ts';
 
 const EMPTY_RESULT: AnalysisResult = {
   findings: [],

@@ -1,21 +1,21 @@
 /** Classifies each key on the explored paths, and runs the checkers and then the monitor on those that are locks. */
-import { findOwnRuns } from './checkers/closed-functions.js';
-import type { KeyContext } from './checkers/context.js';
-import { checkOrdering, findOtherPaths, findUnreleasedKeys } from './checkers/every-path.js';
-import { checkCallerOfClosed, runCheckers } from './checkers/index.js';
-import { decideLifetimes } from './checkers/lifetime/index.js';
-import { checkOwnReleases } from './checkers/releases/own-release.js';
-import { FindingCollector, type Observer } from './checkers/result/collector.js';
-import type { AnalysisResult } from './checkers/result/findings.js';
-import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/result/summary.js';
-import { checkTwoRequests } from './checkers/spares-successor/two-requests/index.js';
-import { releaseOf } from './checkers/spares-successor/two-requests/verdict.js';
-import { checkUnknownOptions } from './checkers/unknown-options.js';
-import { classifyKeys, isLock, type ClassifiedKey } from './classify/index.js';
-import type { Paths } from './explore/index.js';
-import { withLockBudget } from './explore/path.js';
-import type { AnalysisContext } from './explore/trace.js';
-import { monitorLocks } from './monitor/index.js';
+import { findOwnRuns } from './checkers/closed-functions.ts';
+import type { KeyContext } from './checkers/context.ts';
+import { checkOrdering, findOtherPaths, findUnreleasedKeys } from './checkers/every-path.ts';
+import { checkCallerOfClosed, runCheckers } from './checkers/index.ts';
+import { decideLifetimes } from './checkers/lifetime/index.ts';
+import { checkOwnReleases } from './checkers/releases/own-release.ts';
+import { FindingCollector, type Observer } from './checkers/result/collector.ts';
+import type { AnalysisResult } from './checkers/result/findings.ts';
+import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/result/summary.ts';
+import { checkTwoRequests } from './checkers/spares-successor/two-requests/index.ts';
+import { releaseOf } from './checkers/spares-successor/two-requests/verdict.ts';
+import { checkUnknownOptions } from './checkers/unknown-options.ts';
+import { classifyKeys, isLock, type ClassifiedKey } from './classify/index.ts';
+import type { Paths } from './explore/index.ts';
+import { withLockBudget } from './explore/path.ts';
+import type { AnalysisContext } from './explore/trace.ts';
+import { monitorLocks } from './monitor/index.ts';
 
 /** What the verification of a fix takes over from the original program. */
 interface Assumptions extends Pick<KeyContext, 'skips'> {

@@ -1,5 +1,5 @@
 /** Caches for pure functions that every run calls with the same arguments. */
-import { recall, remember, type Remembered } from './reads.js';
+import { recall, remember, type Remembered } from './reads.ts';
 
 /** @param limit the number of results at which the cache is emptied */
 export function memoizeByName<Result extends object | string | boolean>(

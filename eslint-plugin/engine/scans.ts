@@ -4,7 +4,7 @@
  * edit, the host runs the scan on the old and the new tree and compares.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { recall, remember, type Remembered } from './reads.js';
+import { recall, remember, type Remembered } from './reads.ts';
 
 type Node = TSESTree.Node;
 

@@ -1,6 +1,6 @@
 /** Queries on the syntax tree (ESTree with TypeScript). The host owns the tree, so the engine never modifies it. */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { untracked } from './reads.js';
+import { untracked } from './reads.ts';
 
 export type { TSESTree };
 export type Node = TSESTree.Node;

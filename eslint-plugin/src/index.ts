@@ -1,18 +1,18 @@
 /** The plugin object: meta, rules, configs. */
 import type { ESLint, Linter, Rule, SourceCode } from 'eslint';
-import type { FileLocks } from './locks/pairing.js';
-import { lockBehind, locksIn, partsBehind, partsOfKey, raceBehind } from './eslint/reports.js';
-import { listCiRules, IS_CI } from './eslint/ci-preset.js';
-import { createRuleModule } from './eslint/rule-module.js';
-import { splitMessage } from './eslint/advice.js';
-import { typescriptParser } from './eslint/typescript-parser.js';
-import { luaLanguage } from './frontends/lua/language.js';
-import type { LockOutline, LockParts, LockStep } from './locks/outline-steps.js';
-import { RULE_PREFIX } from './rules/prefix.js';
-import { presetRules, presetSettings } from './rules/presets.js';
-import type { LockRace, RaceCost, RaceDeed, RaceStep } from './locks/race-diagram.js';
-import { RULE_DEFINITIONS } from './rules/index.js';
-import { NAME, VERSION } from './support/version.js';
+import type { FileLocks } from './locks/pairing.ts';
+import { lockBehind, locksIn, partsBehind, partsOfKey, raceBehind } from './eslint/reports.ts';
+import { listCiRules, IS_CI } from './eslint/ci-preset.ts';
+import { createRuleModule } from './eslint/rule-module.ts';
+import { splitMessage } from './eslint/advice.ts';
+import { typescriptParser } from './eslint/typescript-parser.ts';
+import { luaLanguage } from './frontends/lua/language.ts';
+import type { LockOutline, LockParts, LockStep } from './locks/outline-steps.ts';
+import { RULE_PREFIX } from './rules/prefix.ts';
+import { presetRules, presetSettings } from './rules/presets.ts';
+import type { LockRace, RaceCost, RaceDeed, RaceStep } from './locks/race-diagram.ts';
+import { RULE_DEFINITIONS } from './rules/index.ts';
+import { NAME, VERSION } from './support/version.ts';
 
 type ConfigName = 'recommended' | 'ci' | 'strict' | 'all';
 

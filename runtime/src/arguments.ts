@@ -1,6 +1,6 @@
 /** Checks arguments. Each error names the argument, what was given and what is expected. */
-import type { LockLease } from './lease.js';
-import { showKey } from './show-key.js';
+import type { LockLease } from './lease.ts';
+import { showKey } from './show-key.ts';
 
 /** Below this TTL, the margin for clock drift would leave almost no lease. */
 export const SHORTEST_TTL_MS = 100;

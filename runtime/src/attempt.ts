@@ -1,16 +1,16 @@
 /** One attempt to acquire a lock. */
-import type { CheckedOptions } from './arguments.js';
-import { isPermanent, kindOf } from './clients/error-kinds.js';
-import { parseAcquireReply, sendAcquire, type BusyReply, type QueueRequest } from './commands/acquire.js';
-import { releaseOrphan, sendRelease } from './commands/release.js';
-import { deadlineOf } from './deadline.js';
-import { LockUnavailableError } from './errors.js';
-import type { LockTarget, OwnedLock } from './keys.js';
-import type { Acquisition } from './lease-state.js';
-import { FOREIGN_FENCE } from './scripts/fence.js';
-import { ClientClosedError } from './scripts/run.js';
-import { showKey } from './show-key.js';
-import { newToken } from './token.js';
+import type { CheckedOptions } from './arguments.ts';
+import { isPermanent, kindOf } from './clients/error-kinds.ts';
+import { parseAcquireReply, sendAcquire, type BusyReply, type QueueRequest } from './commands/acquire.ts';
+import { releaseOrphan, sendRelease } from './commands/release.ts';
+import { deadlineOf } from './deadline.ts';
+import { LockUnavailableError } from './errors.ts';
+import type { LockTarget, OwnedLock } from './keys.ts';
+import type { Acquisition } from './lease-state.ts';
+import { FOREIGN_FENCE } from './scripts/fence.ts';
+import { ClientClosedError } from './scripts/run.ts';
+import { showKey } from './show-key.ts';
+import { newToken } from './token.ts';
 
 /** A lease with less than this share of its TTL left is released and acquired again. */
 const MIN_USABLE_SHARE = 1 / 10;

@@ -1,6 +1,6 @@
 /** Limits what a quorum sends to a dead or frozen member, whose client would keep every command until the member is back. */
-import type { ClientAdapter } from './clients/adapter.js';
-import { getOrCreate } from './get-or-create.js';
+import type { ClientAdapter } from './clients/adapter.ts';
+import { getOrCreate } from './get-or-create.ts';
 
 /** A member is stalled once it has missed this many votes in a row, over at least this time. A burst alone is no stall. */
 const MAX_MISSED_VOTES = 100;

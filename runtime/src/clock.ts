@@ -1,5 +1,5 @@
 /** Time and timers behind one interface, so that `InMemoryRedis` can supply a virtual clock. */
-import { builtin, monotonicMs } from './node.js';
+import { builtin, monotonicMs } from './node.ts';
 
 /** setTimeout takes at most 2^31 - 1 ms, nearly 25 days, and fires at once for more. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;

@@ -1,16 +1,16 @@
 /** Names that the main entry keeps for programs written against earlier versions. */
-import { isTransient } from './attempt.js';
-import { kindOf } from './clients/error-kinds.js';
-import { LockError, LockUnavailableError } from './errors.js';
-import type * as events from './events/index.js';
-import { channelOf as eventChannelOf } from './events/publish.js';
-import { LOST_CHANNEL as lostChannel } from './losses.js';
-import { hashToken as hash } from './token.js';
+import { isTransient } from './attempt.ts';
+import { kindOf } from './clients/error-kinds.ts';
+import { LockError, LockUnavailableError } from './errors.ts';
+import type * as events from './events/index.ts';
+import { channelOf as eventChannelOf } from './events/publish.ts';
+import { LOST_CHANNEL as lostChannel } from './losses.ts';
+import { hashToken as hash } from './token.ts';
 
 export {
   /** @deprecated Check for a `LockError` with the code `LOCKPROOF_CLOSED`. */
   LocksClosedError,
-} from './errors.js';
+} from './errors.ts';
 
 /**
  * `instanceof` matches a failed acquire that may have reached Redis.

@@ -1,5 +1,5 @@
 /** The runtime's errors. Each has a stable `code`, and none contains a token or prints a secret of its key. */
-import { hideKeyIn, showKey } from './show-key.js';
+import { hideKeyIn, showKey } from './show-key.ts';
 
 /** A code of {@link LockError}. */
 export type LockErrorCode =

@@ -1,10 +1,10 @@
 /** The methods of `Locks` as functions that take the client first. */
-import type { LockKeys, OptionName, OptionsInput, OptionsWithTtl } from './arguments.js';
-import { adapterOf, type RedisClient } from './clients/index.js';
-import { getOrCreate } from './get-or-create.js';
-import type { LockLease } from './lease.js';
-import { Locks } from './locks.js';
-import type { Work } from './work.js';
+import type { LockKeys, OptionName, OptionsInput, OptionsWithTtl } from './arguments.ts';
+import { adapterOf, type RedisClient } from './clients/index.ts';
+import { getOrCreate } from './get-or-create.ts';
+import type { LockLease } from './lease.ts';
+import { Locks } from './locks.ts';
+import type { Work } from './work.ts';
 
 const locksByClient = new WeakMap<object, Locks>();
 

@@ -6,16 +6,16 @@ export type {
   LockKeys,
   OptionsInput,
   ResumeOptions,
-} from './arguments.js';
-export type { RedisClient, SingleClient } from './clients/index.js';
-export type { ReleaseOutcome } from './commands/release.js';
-export * from './deprecated.js';
-export { LeaseLostError, LockBusyError, LockError, LockUnavailableError } from './errors.js';
-export type { LockErrorCode, LossCause } from './errors.js';
-export { acquireLease, tryAcquireLease, withLock } from './functional.js';
-export { keepLease, trackLease } from './keep-lease.js';
-export { LockLease } from './lease.js';
-export { createLocks, Locks, type LockHolder, type LocksWithoutTtl } from './locks.js';
-export { releaseLease, renewLease } from './token-calls.js';
-export type { ReleaseOptions, RenewOptions, StoredToken } from './token-calls.js';
-export type { Work } from './work.js';
+} from './arguments.ts';
+export type { RedisClient, SingleClient } from './clients/index.ts';
+export type { ReleaseOutcome } from './commands/release.ts';
+export * from './deprecated.ts';
+export { LeaseLostError, LockBusyError, LockError, LockUnavailableError } from './errors.ts';
+export type { LockErrorCode, LossCause } from './errors.ts';
+export { acquireLease, tryAcquireLease, withLock } from './functional.ts';
+export { keepLease, trackLease } from './keep-lease.ts';
+export { LockLease } from './lease.ts';
+export { createLocks, Locks, type LockHolder, type LocksWithoutTtl } from './locks.ts';
+export { releaseLease, renewLease } from './token-calls.ts';
+export type { ReleaseOptions, RenewOptions, StoredToken } from './token-calls.ts';
+export type { Work } from './work.ts';

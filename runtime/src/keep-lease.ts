@@ -6,9 +6,9 @@ import {
   wrongType,
   type KeepOptions,
   type LockKey,
-} from './arguments.js';
-import { membersOf, type ClientAdapter } from './clients/adapter.js';
-import type { RedisClient } from './clients/index.js';
+} from './arguments.ts';
+import { membersOf, type ClientAdapter } from './clients/adapter.ts';
+import type { RedisClient } from './clients/index.ts';
 import {
   findAttempts,
   forgetAttempt,
@@ -16,15 +16,15 @@ import {
   recordAttempt,
   toAcquisition,
   type Attempt,
-} from './kept/attempts.js';
-import { keepAll } from './kept/several-clients.js';
-import { findLeases } from './lease-index.js';
-import { LeaseState } from './lease-state.js';
-import { LockLease } from './lease.js';
-import { announce } from './losses.js';
-import { monotonicMs } from './node.js';
-import { treatsAsMock } from './scripts/replies.js';
-import type { StoredToken } from './token-calls.js';
+} from './kept/attempts.ts';
+import { keepAll } from './kept/several-clients.ts';
+import { findLeases } from './lease-index.ts';
+import { LeaseState } from './lease-state.ts';
+import { LockLease } from './lease.ts';
+import { announce } from './losses.ts';
+import { monotonicMs } from './node.ts';
+import { treatsAsMock } from './scripts/replies.ts';
+import type { StoredToken } from './token-calls.ts';
 
 /**
  * Records your own `SET key token NX`, so that `keepLease(token, key)` can renew it. Call it directly before each such SET, because the

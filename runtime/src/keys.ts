@@ -1,8 +1,8 @@
 /** The Redis keys of a lock. Names exclude the client's key prefix, which the client adds. */
-import { wrongType } from './arguments.js';
-import { membersOf, type RedisAdapter, type ScriptArgument } from './clients/adapter.js';
-import { companionStem, hashedPart, RESERVED_INFIX } from './companion.js';
-import { showKey } from './show-key.js';
+import { wrongType } from './arguments.ts';
+import { membersOf, type RedisAdapter, type ScriptArgument } from './clients/adapter.ts';
+import { companionStem, hashedPart, RESERVED_INFIX } from './companion.ts';
+import { showKey } from './show-key.ts';
 
 /** Stored formats: see docs/compatibility.md before changing one. */
 const QUEUE_SUFFIX = `${RESERVED_INFIX}v3:queue`;

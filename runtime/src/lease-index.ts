@@ -1,6 +1,6 @@
 /** This process's active leases by token. Most leases end before any search, so they are indexed only when one is made. */
-import { Bag, type Entry } from './bag.js';
-import type { LeaseState } from './lease-state.js';
+import { Bag, type Entry } from './bag.ts';
+import type { LeaseState } from './lease-state.ts';
 
 const unindexed = new Bag<LeaseState>();
 const byToken = new Map<string, Set<LeaseState>>();

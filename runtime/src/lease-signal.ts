@@ -1,5 +1,5 @@
 /** An AbortSignal that checks the deadline on each read, so `aborted` is correct before any timer has run. */
-import { captureContext } from './node.js';
+import { captureContext } from './node.ts';
 
 export interface LeaseSignal {
   readonly signal: AbortSignal;

@@ -1,15 +1,15 @@
 /** The state machine behind a `LockLease`: deadline, renewal, loss and release. */
-import { Alarm, type Clock } from './clock.js';
-import { lossOf, releaseOrphan, sendRelease, type ReleaseResult } from './commands/release.js';
-import { sendRenew, type RenewalResult } from './commands/renew.js';
-import { Deadline, nextOrder, type Renewal } from './deadline.js';
-import { LeaseLostError, LockUnavailableError, type LossCause } from './errors.js';
-import type { Lost, Observe } from './events/publish.js';
-import type { OwnedLock } from './keys.js';
-import { registerLease, unregisterLease } from './lease-index.js';
-import { createLeaseSignal, type LeaseSignal } from './lease-signal.js';
-import type { SendAs } from './scripts/run.js';
-import { COMMAND_TIMEOUT_MS } from './timeout.js';
+import { Alarm, type Clock } from './clock.ts';
+import { lossOf, releaseOrphan, sendRelease, type ReleaseResult } from './commands/release.ts';
+import { sendRenew, type RenewalResult } from './commands/renew.ts';
+import { Deadline, nextOrder, type Renewal } from './deadline.ts';
+import { LeaseLostError, LockUnavailableError, type LossCause } from './errors.ts';
+import type { Lost, Observe } from './events/publish.ts';
+import type { OwnedLock } from './keys.ts';
+import { registerLease, unregisterLease } from './lease-index.ts';
+import { createLeaseSignal, type LeaseSignal } from './lease-signal.ts';
+import type { SendAs } from './scripts/run.ts';
+import { COMMAND_TIMEOUT_MS } from './timeout.ts';
 
 /** Shares of the TTL: the time between renewals, and between retries of an unconfirmed one. */
 const RENEW_EVERY = 1 / 3;

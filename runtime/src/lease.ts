@@ -1,9 +1,9 @@
-import { checkTtl, wrongType } from './arguments.js';
-import { reportRelease, type ReleaseOutcome } from './commands/release.js';
-import type { LeaseLostError } from './errors.js';
-import type { LeaseState } from './lease-state.js';
-import type { SendAs } from './scripts/run.js';
-import { showKey } from './show-key.js';
+import { checkTtl, wrongType } from './arguments.ts';
+import { reportRelease, type ReleaseOutcome } from './commands/release.ts';
+import type { LeaseLostError } from './errors.ts';
+import type { LeaseState } from './lease-state.ts';
+import type { SendAs } from './scripts/run.ts';
+import { showKey } from './show-key.ts';
 
 /**
  * One acquisition of a lock, returned by `acquire`, `tryAcquire` and `resume`, and passed to the work of `withLock`.

@@ -1,5 +1,5 @@
 /** The locks of one client: acquire, run under a lock, shut down. */
-import { advise, type AdviceOptions, type TtlAdvice } from './advice.js';
+import { advise, type AdviceOptions, type TtlAdvice } from './advice.ts';
 import {
   checkFlag,
   checkKeys,
@@ -14,31 +14,31 @@ import {
   type OptionsInput,
   type OptionsWithTtl,
   type ResumeOptions,
-} from './arguments.js';
-import { Bag } from './bag.js';
-import type { RedisAdapter } from './clients/adapter.js';
-import { adapterOf, checkGrantsLeases, type RedisClient } from './clients/index.js';
-import { sleep } from './clock.js';
-import { sendInspect } from './commands/inspect.js';
-import { releaseOrphan } from './commands/release.js';
-import { sendResume } from './commands/renew.js';
-import { LockBusyError, LocksClosedError, LockUnavailableError } from './errors.js';
-import type { Observe } from './events/publish.js';
-import { resolveTarget, type LockTarget } from './keys.js';
-import { LeaseState, type Acquisition } from './lease-state.js';
-import { LockLease } from './lease.js';
-import { announce } from './losses.js';
-import { Metrics, type LockStats } from './metrics.js';
-import { onAbort, reasonOf } from './on-abort.js';
-import { findHoldToReenter, isHeldByCaller } from './reentrancy.js';
-import { COMMAND_TIMEOUT_MS, withTimeout } from './timeout.js';
-import { resolveTokenCall } from './token-calls.js';
-import { hashToken, newToken } from './token.js';
-import { acquireOnce } from './waiting/acquire-once.js';
-import { acquireWithin } from './waiting/acquire-within.js';
-import { subscriberOf } from './waiting/subscriber.js';
-import { Wait } from './waiting/wait.js';
-import { runWork, type Work } from './work.js';
+} from './arguments.ts';
+import { Bag } from './bag.ts';
+import type { RedisAdapter } from './clients/adapter.ts';
+import { adapterOf, checkGrantsLeases, type RedisClient } from './clients/index.ts';
+import { sleep } from './clock.ts';
+import { sendInspect } from './commands/inspect.ts';
+import { releaseOrphan } from './commands/release.ts';
+import { sendResume } from './commands/renew.ts';
+import { LockBusyError, LocksClosedError, LockUnavailableError } from './errors.ts';
+import type { Observe } from './events/publish.ts';
+import { resolveTarget, type LockTarget } from './keys.ts';
+import { LeaseState, type Acquisition } from './lease-state.ts';
+import { LockLease } from './lease.ts';
+import { announce } from './losses.ts';
+import { Metrics, type LockStats } from './metrics.ts';
+import { onAbort, reasonOf } from './on-abort.ts';
+import { findHoldToReenter, isHeldByCaller } from './reentrancy.ts';
+import { COMMAND_TIMEOUT_MS, withTimeout } from './timeout.ts';
+import { resolveTokenCall } from './token-calls.ts';
+import { hashToken, newToken } from './token.ts';
+import { acquireOnce } from './waiting/acquire-once.ts';
+import { acquireWithin } from './waiting/acquire-within.ts';
+import { subscriberOf } from './waiting/subscriber.ts';
+import { Wait } from './waiting/wait.ts';
+import { runWork, type Work } from './work.ts';
 
 /** The holder of a lock. */
 export interface LockHolder {

@@ -1,8 +1,8 @@
 /** Reports lost leases, as an event or else as a process warning. */
-import { channelOf, publish, type LockEvent, type Lost } from './events/publish.js';
-import { monotonicMs } from './node.js';
-import { showKey } from './show-key.js';
-import { emitWarning, WARNING_INTERVAL_MS } from './warnings.js';
+import { channelOf, publish, type LockEvent, type Lost } from './events/publish.ts';
+import { monotonicMs } from './node.ts';
+import { showKey } from './show-key.ts';
+import { emitWarning, WARNING_INTERVAL_MS } from './warnings.ts';
 
 /** Subscribe with `node:diagnostics_channel`: each message is a {@link Lost}. */
 export const LOST_CHANNEL = channelOf('lost');

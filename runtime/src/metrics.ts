@@ -1,9 +1,9 @@
 /** Lock statistics in constant memory. */
 import type { RecordableHistogram } from 'node:perf_hooks';
-import { unref } from './clock.js';
-import type { LossCause } from './errors.js';
-import type { LockEvent, Lost, Released } from './events/publish.js';
-import { builtin, monotonicMs } from './node.js';
+import { unref } from './clock.ts';
+import type { LossCause } from './errors.ts';
+import type { LockEvent, Lost, Released } from './events/publish.ts';
+import { builtin, monotonicMs } from './node.ts';
 
 /** Percentiles, accurate to three significant digits. */
 export interface Distribution {

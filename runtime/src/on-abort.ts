@@ -1,5 +1,5 @@
 /** Shares one listener per signal, because Node warns of a leak above ten. */
-import { Bag } from './bag.js';
+import { Bag } from './bag.ts';
 
 /** Polyfills have no `reason`. */
 export const reasonOf = (signal: AbortSignal): unknown =>

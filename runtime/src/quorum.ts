@@ -1,9 +1,9 @@
 /** A quorum of independent servers. The majority decides, and an unresponsive minority delays nothing. */
-import { wrongType } from './arguments.js';
-import { backlogOf, type QuorumCommand } from './backlog.js';
-import type { ClientAdapter, QuorumAdapter } from './clients/adapter.js';
-import { kindOf } from './clients/error-kinds.js';
-import type { Timer } from './clock.js';
+import { wrongType } from './arguments.ts';
+import { backlogOf, type QuorumCommand } from './backlog.ts';
+import type { ClientAdapter, QuorumAdapter } from './clients/adapter.ts';
+import { kindOf } from './clients/error-kinds.ts';
+import type { Timer } from './clock.ts';
 
 /** With fewer servers, none may fail. */
 const MIN_MEMBERS = 3;

@@ -1,12 +1,12 @@
 /** Finds the lease that a nested `withLock` runs under: the one that it was given, or one of its async context. */
 import type { AsyncLocalStorage } from 'node:async_hooks';
-import { wrongType } from './arguments.js';
-import type { RedisAdapter } from './clients/adapter.js';
-import type { LockTarget } from './keys.js';
-import type { LeaseState } from './lease-state.js';
-import { LockLease } from './lease.js';
-import { builtin } from './node.js';
-import { showKey } from './show-key.js';
+import { wrongType } from './arguments.ts';
+import type { RedisAdapter } from './clients/adapter.ts';
+import type { LockTarget } from './keys.ts';
+import type { LeaseState } from './lease-state.ts';
+import { LockLease } from './lease.ts';
+import { builtin } from './node.ts';
+import { showKey } from './show-key.ts';
 
 /** A lease, shared by the `withLock` that acquired it and by those that re-entered it. */
 export interface Hold {

@@ -1,6 +1,6 @@
 /** Command timeouts. */
-import type { Clock } from './clock.js';
-import type { SendAs } from './scripts/run.js';
+import type { Clock } from './clock.ts';
+import type { SendAs } from './scripts/run.ts';
 
 /** The default timeout, so that an outage does not block a call for a whole TTL. */
 export const COMMAND_TIMEOUT_MS = 5_000;

@@ -8,20 +8,20 @@ import {
   wrongType,
   type LockKey,
   type LockKeys,
-} from './arguments.js';
-import { membersOf, toSingleArgument, type RedisAdapter, type ScriptArgument } from './clients/adapter.js';
-import { adapterOf, type RedisClient } from './clients/index.js';
-import { lossOf, reportRelease, sendRelease, type ReleaseOutcome } from './commands/release.js';
-import { sendRenew, sendSetTtl } from './commands/renew.js';
-import { nextOrder } from './deadline.js';
-import { LockUnavailableError } from './errors.js';
-import type { Lost } from './events/publish.js';
-import { resolveTarget, type StoredLock } from './keys.js';
-import { findLeases } from './lease-index.js';
-import type { LeaseState } from './lease-state.js';
-import { LockLease } from './lease.js';
-import { announce } from './losses.js';
-import type { SendAs } from './scripts/run.js';
+} from './arguments.ts';
+import { membersOf, toSingleArgument, type RedisAdapter, type ScriptArgument } from './clients/adapter.ts';
+import { adapterOf, type RedisClient } from './clients/index.ts';
+import { lossOf, reportRelease, sendRelease, type ReleaseOutcome } from './commands/release.ts';
+import { sendRenew, sendSetTtl } from './commands/renew.ts';
+import { nextOrder } from './deadline.ts';
+import { LockUnavailableError } from './errors.ts';
+import type { Lost } from './events/publish.ts';
+import { resolveTarget, type StoredLock } from './keys.ts';
+import { findLeases } from './lease-index.ts';
+import type { LeaseState } from './lease-state.ts';
+import { LockLease } from './lease.ts';
+import { announce } from './losses.ts';
+import type { SendAs } from './scripts/run.ts';
 
 /** The value that an acquire stored, or the empty result of one that failed. */
 export type StoredToken = LockKey | null | undefined | false;

@@ -1,6 +1,6 @@
 /** Tokens: at least 122 random bits, one for each acquisition. */
-import { toRedisString } from './arguments.js';
-import { builtin } from './node.js';
+import { toRedisString } from './arguments.ts';
+import { builtin } from './node.ts';
 
 /** Ends the tokens of every version of this package. */
 export const PACKAGE_MARK = '~';

@@ -1,6 +1,6 @@
 /** Process warnings for failures that no return value or exception reports. */
-import type { RedisAdapter } from './clients/adapter.js';
-import { builtin, monotonicMs } from './node.js';
+import type { RedisAdapter } from './clients/adapter.ts';
+import { builtin, monotonicMs } from './node.ts';
 
 /** The minimum time between two warnings of one kind, so that an outage does not flood the log. */
 export const WARNING_INTERVAL_MS = 60_000;

@@ -1,9 +1,9 @@
 /** Runs the work of `withLock`. */
-import { lossOf, type ReleaseOutcome } from './commands/release.js';
-import { LeaseLostError } from './errors.js';
-import type { Observe } from './events/publish.js';
-import { LockLease } from './lease.js';
-import { runInScope, type Hold } from './reentrancy.js';
+import { lossOf, type ReleaseOutcome } from './commands/release.ts';
+import { LeaseLostError } from './errors.ts';
+import type { Observe } from './events/publish.ts';
+import { LockLease } from './lease.ts';
+import { runInScope, type Hold } from './reentrancy.ts';
 
 /** Work under a lock. */
 export type Work<T> = (lease: LockLease) => T | PromiseLike<T>;

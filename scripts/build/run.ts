@@ -1,6 +1,6 @@
 /** `npm run build -- [STAGE]`: builds what has changed, and stops after the given stage. */
-import { ROOT, STAGES } from './stages.js';
-import { updateStages } from './update.js';
+import { ROOT, STAGES } from './stages.ts';
+import { updateStages } from './update.ts';
 
 const names = STAGES.map(({ name }) => name);
 const last = process.argv[2];

@@ -2,7 +2,7 @@
 import { execFileSync, execSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Stage } from './update.js';
+import type { Stage } from './update.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
 

@@ -4,7 +4,7 @@ import type { Life } from '../../eslint-plugin/engine/dist/checkers/lifetime/ind
 import type { KeyOnPath } from '../../eslint-plugin/engine/dist/lock/key-on-path.js';
 import { compareKeys, readKey } from '../../eslint-plugin/engine/dist/lock/key.js';
 import { listWork } from '../../eslint-plugin/engine/dist/lock/work.js';
-import { printBlock, printNode, printPlace } from './print.js';
+import { printBlock, printNode, printPlace } from './print.ts';
 
 export function printWork(trace: Trace, { keyState }: KeyOnPath): string[] {
   const attempt = trace.commands.find(({ site }) => site === keyState.acquire.site);

@@ -24,7 +24,7 @@ import { REASONS } from '../../eslint-plugin/dist/fixes/reasons.js';
 import { descriptionOf } from '../../eslint-plugin/dist/project/description/lock.js';
 import { PROJECT } from '../../eslint-plugin/dist/semantic/reach.js';
 import type { Span } from '../../eslint-plugin/dist/support/types.js';
-import { printBlock, printCallers, printSpan } from './print.js';
+import { printBlock, printCallers, printSpan } from './print.ts';
 
 const printAt = (span: Span | null | undefined): string => (span ? ` at ${printSpan(span)}` : '');
 

@@ -4,7 +4,7 @@ import type { OpenFile } from '../../eslint-plugin/dist/project/interfaces.js';
 import type { Life } from '../../eslint-plugin/engine/dist/checkers/lifetime/index.js';
 import type { Observer } from '../../eslint-plugin/engine/dist/checkers/result/collector.js';
 import type { ClassifiedKey } from '../../eslint-plugin/engine/dist/classify/index.js';
-import { printCallers } from './print.js';
+import { printCallers } from './print.ts';
 
 interface Decision {
   readonly keyState: KeyState;

@@ -11,9 +11,9 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { stringify } from 'yaml';
 import { planToApply, withRequest } from '../../eslint-plugin/dist/api/plans.js';
 import type { Span } from '../../eslint-plugin/dist/support/types.js';
-import { printConcerns } from './concerns.js';
-import { printSpan } from './print.js';
-import { fail, openTarget } from './target.js';
+import { printConcerns } from './concerns.ts';
+import { printSpan } from './print.ts';
+import { fail, openTarget } from './target.ts';
 
 /** Replaces the offsets of a span by its line, and leaves out what is empty. */
 function simplify(_name: unknown, value: unknown): unknown {

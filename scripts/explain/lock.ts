@@ -9,11 +9,11 @@ import { locate } from '../../eslint-plugin/dist/semantic/sources.js';
 import { EVIDENCE_TEXTS } from '../../eslint-plugin/engine/dist/classify/evidence.js';
 import type { ClassifiedKey } from '../../eslint-plugin/engine/dist/classify/index.js';
 import { commandsOn } from '../../eslint-plugin/engine/dist/lock/key-on-path.js';
-import { printAnswers, printUses, printWork } from './answers.js';
-import { recordDecisions, type Decisions, type RecordedReport } from './decisions.js';
-import { printBlock, printNode, printPlace, shorten } from './print.js';
-import { fail, openTarget } from './target.js';
-import { printPlan, printTrace, printUnreadParts, printValue } from './trace.js';
+import { printAnswers, printUses, printWork } from './answers.ts';
+import { recordDecisions, type Decisions, type RecordedReport } from './decisions.ts';
+import { printBlock, printNode, printPlace, shorten } from './print.ts';
+import { fail, openTarget } from './target.ts';
+import { printPlan, printTrace, printUnreadParts, printValue } from './trace.ts';
 
 const { session, summary, path, line } = await openTarget('explain-lock');
 

@@ -3,7 +3,7 @@ import type { Command, Trace } from 'lockproof-engine';
 import type { Step } from '../../eslint-plugin/engine/dist/explore/plan.js';
 import type { TraceEvent } from '../../eslint-plugin/engine/dist/interpreter/run.js';
 import type { Unknown, Value } from '../../eslint-plugin/engine/dist/interpreter/values.js';
-import { printNode, printPlace, shorten } from './print.js';
+import { printNode, printPlace, shorten } from './print.ts';
 
 export function printValue(value: Value, depth = 3): string {
   if (depth === 0) return '…';

@@ -2,20 +2,20 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Problem } from '../../runtime/src/cli/command.js';
-import { messageOf } from '../../runtime/src/cli/errors.js';
-import { Changes } from '../../runtime/src/cli/install/changes.js';
-import { runCommand } from '../../runtime/src/cli/install/command.js';
-import { runInstall, type InstallOptions } from '../../runtime/src/cli/install/run-install.js';
-import { listTarballFolders, placeTarball } from '../../runtime/src/cli/install/tarball.js';
-import { version } from '../../runtime/src/cli/installation.js';
-import { isPublished, listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.js';
-import { findRepository } from '../../runtime/src/cli/paths.js';
-import { PLUGIN } from '../../runtime/src/cli/plugin.js';
-import { installingAll, listManagerFiles, managerOf } from '../../runtime/src/cli/project.js';
-import { replaceFile } from '../../runtime/src/cli/replace-files.js';
-import { listManifestsBelow, planManifests, type Tarballs, type Target } from './manifests.js';
-import type { Texts } from './texts.js';
+import { Problem } from '../../runtime/src/cli/command.ts';
+import { messageOf } from '../../runtime/src/cli/errors.ts';
+import { Changes } from '../../runtime/src/cli/install/changes.ts';
+import { runCommand } from '../../runtime/src/cli/install/command.ts';
+import { runInstall, type InstallOptions } from '../../runtime/src/cli/install/run-install.ts';
+import { listTarballFolders, placeTarball } from '../../runtime/src/cli/install/tarball.ts';
+import { version } from '../../runtime/src/cli/installation.ts';
+import { isPublished, listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.ts';
+import { findRepository } from '../../runtime/src/cli/paths.ts';
+import { PLUGIN } from '../../runtime/src/cli/plugin.ts';
+import { installingAll, listManagerFiles, managerOf } from '../../runtime/src/cli/project.ts';
+import { replaceFile } from '../../runtime/src/cli/replace-files.ts';
+import { listManifestsBelow, planManifests, type Tarballs, type Target } from './manifests.ts';
+import type { Texts } from './texts.ts';
 
 interface Options extends Pick<InstallOptions, 'signal' | 'onLine'> {
   readonly texts: Texts;

@@ -1,7 +1,7 @@
 /** The messages of `npm run init`. */
 import { join } from 'node:path';
 import { message, type Localized } from 'eslint-plugin-lockproof/text';
-import { INSTALL_TEXTS } from '../../runtime/src/cli/install/texts.js';
+import { INSTALL_TEXTS } from '../../runtime/src/cli/install/texts.ts';
 
 export const catalog = {
   ...INSTALL_TEXTS,

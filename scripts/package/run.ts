@@ -1,8 +1,8 @@
 /** `npm run package [FOLDER]`: packs the built npm packages and the VS Code extension, and prints how to install them. */
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { npm } from './npm.js';
-import { packTarball } from './tarball.js';
+import { npm } from './npm.ts';
+import { packTarball } from './tarball.ts';
 
 const root = join(import.meta.dirname, '../..');
 const destination = resolve(process.env.INIT_CWD ?? '.', process.argv[2] ?? join(root, 'artifacts'));

@@ -3,8 +3,8 @@ import { cpSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { removeDeadLinks } from './links.js';
-import { npm } from './npm.js';
+import { removeDeadLinks } from './links.ts';
+import { npm } from './npm.ts';
 
 const root = join(import.meta.dirname, '../..');
 

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Repository } from './sample.js';
+import type { Repository } from './sample.ts';
 
 export const folderName = (name: string): string => name.replace('/', '+');
 

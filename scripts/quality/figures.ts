@@ -1,8 +1,8 @@
 /** Sums the results of several repositories into the figures of docs/quality.md. */
 import { median } from '../median.mjs';
-import type { FixResult } from './fix-rate.js';
-import type { MutantResult } from './mutants.js';
-import type { Score } from './score.js';
+import type { FixResult } from './fix-rate.ts';
+import type { MutantResult } from './mutants.ts';
+import type { Score } from './score.ts';
 
 function share(items: readonly string[], ...wanted: string[]): string {
   const count = items.filter((item) => wanted.includes(item)).length;

@@ -1,7 +1,7 @@
 /** Counts the racing locks of a checkout that `--fix` repairs. Lockproof judges its own result here, and the compiler checks it. */
-import { runCheck, withCopy } from './check.js';
-import { installRuntime } from './install-runtime.js';
-import { listNewTypeErrors } from './type-errors.js';
+import { runCheck, withCopy } from './check.ts';
+import { installRuntime } from './install-runtime.ts';
+import { listNewTypeErrors } from './type-errors.ts';
 
 /** The rules whose findings mean that a request can delete or renew the next holder's lock. */
 const RACE_RULES = new Set(

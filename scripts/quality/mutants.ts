@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createPatch } from 'diff';
 import { createProject, type Lock, type Project } from 'eslint-plugin-lockproof/project';
-import { runCheck, withCopy } from './check.js';
-import { draw } from './draw.js';
-import { findCalls, MUTATIONS } from './mutations.js';
+import { runCheck, withCopy } from './check.ts';
+import { draw } from './draw.ts';
+import { findCalls, MUTATIONS } from './mutations.ts';
 
 /** A helper with dozens of callers would otherwise decide the result. */
 const MAX_LOCKS_PER_CHECKOUT = 2;

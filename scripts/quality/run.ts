@@ -23,12 +23,12 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runCheck } from './check.js';
-import { checkOut, folderName } from './checkout.js';
-import { measureDifferences } from './differential/measure.js';
-import { computeFigures, computeFixRate, countByCheck, countMutants } from './figures.js';
-import { measureFixes, type FixResult } from './fix-rate.js';
-import { measureMutants, type MutantResult } from './mutants.js';
+import { runCheck } from './check.ts';
+import { checkOut, folderName } from './checkout.ts';
+import { measureDifferences } from './differential/measure.ts';
+import { computeFigures, computeFixRate, countByCheck, countMutants } from './figures.ts';
+import { measureFixes, type FixResult } from './fix-rate.ts';
+import { measureMutants, type MutantResult } from './mutants.ts';
 import {
   readLabels,
   SAMPLE_SIZES,
@@ -37,9 +37,9 @@ import {
   WIDER_SET_SIZES,
   type Language,
   type Repository,
-} from './sample.js';
-import { score, type CheckOutput, type Score } from './score.js';
-import { countByWorth, rateFindings, type RatedFinding } from './worth.js';
+} from './sample.ts';
+import { score, type CheckOutput, type Score } from './score.ts';
+import { countByWorth, rateFindings, type RatedFinding } from './worth.ts';
 
 /** Repositories whose figures are printed together. */
 interface Group {

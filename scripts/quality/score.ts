@@ -1,5 +1,5 @@
 /** Compares the output of `lockproof check --json` with the labels. */
-import type { Label } from './sample.js';
+import type { Label } from './sample.ts';
 
 interface Span {
   readonly file: string;

@@ -1,6 +1,6 @@
 /** Sorts the findings in well-kept projects by what a maintainer would do about them. */
-import type { Label } from './sample.js';
-import type { CheckOutput } from './score.js';
+import type { Label } from './sample.ts';
+import type { CheckOutput } from './score.ts';
 
 const WORTHS = ['useful', 'dismissed', 'false'] as const;
 

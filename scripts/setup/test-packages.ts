@@ -1,7 +1,7 @@
 /** The second part of `npm run setup`: the npm packages that `npm test` needs from outside the workspace. */
 import { unpacked } from '../npm-package.mjs';
-import { installTools } from '../tools/find-tool.js';
-import { SARIF_PACKAGE } from './sarif-schema.js';
+import { installTools } from '../tools/find-tool.ts';
+import { SARIF_PACKAGE } from './sarif-schema.ts';
 
 console.error(
   '[setup] getting the tools that pack the extension, and the SARIF schema, unless they are there',

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Rule } from 'eslint';
-import { listExports } from './exports.js';
+import { listExports } from './exports.ts';
 
 export async function listSurface(root: string): Promise<Set<string>> {
   return new Set([

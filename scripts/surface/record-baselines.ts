@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { FAULTS, writeProject, type Fault } from './faulty-helpers.js';
-import { UNREAD_KEYS } from './unread-keys.js';
+import { FAULTS, writeProject, type Fault } from './faulty-helpers.ts';
+import { UNREAD_KEYS } from './unread-keys.ts';
 
 type Files = Readonly<Record<string, string>>;
 

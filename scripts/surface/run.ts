@@ -7,9 +7,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { INTERNAL } from './exports.js';
-import { isAcceptedFlag, listSurface } from './list.js';
-import { recordBaselines } from './record-baselines.js';
+import { INTERNAL } from './exports.ts';
+import { isAcceptedFlag, listSurface } from './list.ts';
+import { recordBaselines } from './record-baselines.ts';
 
 const RELEASED = join(import.meta.dirname, 'released.txt');
 

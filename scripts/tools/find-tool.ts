@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { npm } from '../package/npm.js';
+import { npm } from '../package/npm.ts';
 
 const FOLDER = import.meta.dirname;
 

@@ -4,10 +4,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import parser from '@typescript-eslint/parser';
 import { ESLint } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
-import { ScanProgress, ScanRequest, type ScannedFile } from '../../extension/src/protocol/messages.js';
-import { LanguageServer } from '../extension/support/language-server.js';
-import type { CheckJson } from '../runtime/cli/lockproof.js';
-import { checkCommand, root, timeNode } from './check-timing.js';
+import { ScanProgress, ScanRequest, type ScannedFile } from '../../extension/src/protocol/messages.ts';
+import { LanguageServer } from '../extension/support/language-server.ts';
+import type { CheckJson } from '../runtime/cli/lockproof.ts';
+import { checkCommand, root, timeNode } from './check-timing.ts';
 
 const isScript = ({ file }: { file: string }): boolean => /\.[cm]?[jt]sx?$/.test(file);
 

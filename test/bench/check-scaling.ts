@@ -1,7 +1,7 @@
 /** How the CPU time of `lockproof check` grows with ten times the files, lines or locks, under a 512 MB heap. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkCommand, root, timeNode, withTemporaryFolder } from './check-timing.js';
+import { checkCommand, root, timeNode, withTemporaryFolder } from './check-timing.ts';
 
 const MAX_RATIO = 12;
 const CLIENT = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";

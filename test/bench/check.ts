@@ -8,10 +8,10 @@ import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median } from '../../scripts/median.mjs';
-import { checkOut } from '../../scripts/quality/checkout.js';
-import { readLabels } from '../../scripts/quality/sample.js';
-import { checkCommand, root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
-import { arePaths, CHECKOUTS_OPTION, checkOutProjects } from './large-projects.js';
+import { checkOut } from '../../scripts/quality/checkout.ts';
+import { readLabels } from '../../scripts/quality/sample.ts';
+import { checkCommand, root, timeNode, withTemporaryFolder, type Timing } from './check-timing.ts';
+import { arePaths, CHECKOUTS_OPTION, checkOutProjects } from './large-projects.ts';
 
 const REPOSITORIES = [
   'woruz/multi-tenant-backend',

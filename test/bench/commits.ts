@@ -7,9 +7,9 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median } from '../../scripts/median.mjs';
-import { checkCommand, root, timeNode, withTemporaryFolder } from './check-timing.js';
-import { checkOutCommits, listHistories } from './history.js';
-import { CHECKOUTS_OPTION } from './large-projects.js';
+import { checkCommand, root, timeNode, withTemporaryFolder } from './check-timing.ts';
+import { checkOutCommits, listHistories } from './history.ts';
+import { CHECKOUTS_OPTION } from './large-projects.ts';
 
 const { values, positionals } = parseArgs({
   options: { commits: { type: 'string', default: '5' }, checkouts: CHECKOUTS_OPTION },

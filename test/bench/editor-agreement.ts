@@ -1,10 +1,10 @@
 /** `tsx test/bench/editor-agreement.ts PROJECT…`: compares the editor's scan with `lockproof check` on the same files. */
 import { basename, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { ScanProgress, ScanRequest } from '../../extension/src/protocol/messages.js';
-import { LanguageServer } from '../extension/support/language-server.js';
-import type { CheckJson } from '../runtime/cli/lockproof.js';
-import { checkCommand, root, timeNode } from './check-timing.js';
+import { ScanProgress, ScanRequest } from '../../extension/src/protocol/messages.ts';
+import { LanguageServer } from '../extension/support/language-server.ts';
+import type { CheckJson } from '../runtime/cli/lockproof.ts';
+import { checkCommand, root, timeNode } from './check-timing.ts';
 
 async function listScanFindings(project: string, files: readonly string[]): Promise<string[]> {
   const server = await LanguageServer.start(project);

@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { median } from '../../scripts/median.mjs';
-import { LanguageServer } from '../extension/support/language-server.js';
-import { createProject, wrongLock } from '../extension/support/project.js';
+import { LanguageServer } from '../extension/support/language-server.ts';
+import { createProject, wrongLock } from '../extension/support/project.ts';
 
 const EDITS = 5_000;
 const ALLOWED_MB = 5;

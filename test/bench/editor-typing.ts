@@ -7,11 +7,11 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CancellationTokenSource, DocumentDiagnosticRequest } from 'vscode-languageserver/node';
 import { median } from '../../scripts/median.mjs';
-import { LanguageServer } from '../extension/support/language-server.js';
-import { createProject } from '../extension/support/project.js';
-import { until } from '../support/until.js';
-import { cpuMsOf, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.js';
-import { writeServices } from './editor/services.js';
+import { LanguageServer } from '../extension/support/language-server.ts';
+import { createProject } from '../extension/support/project.ts';
+import { until } from '../support/until.ts';
+import { cpuMsOf, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.ts';
+import { writeServices } from './editor/services.ts';
 
 /** V8 is still compiling both the parser and the analysis during these rounds. */
 const WARM_UP = 30;

@@ -8,10 +8,10 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { median } from '../../scripts/median.mjs';
-import { isInstalled } from '../../extension/src/protocol/languages.js';
-import { ScanRequest, ScanUpdateNotification } from '../../extension/src/protocol/messages.js';
-import { LanguageServer } from '../extension/support/language-server.js';
-import { cpuMsOf, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.js';
+import { isInstalled } from '../../extension/src/protocol/languages.ts';
+import { ScanRequest, ScanUpdateNotification } from '../../extension/src/protocol/messages.ts';
+import { LanguageServer } from '../extension/support/language-server.ts';
+import { cpuMsOf, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.ts';
 
 const WARM_UP = 9;
 const LOCK_KEYS = 5;

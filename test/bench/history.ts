@@ -2,8 +2,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { folderName } from '../../scripts/quality/checkout.js';
-import { arePaths, selectProjects } from './large-projects.js';
+import { folderName } from '../../scripts/quality/checkout.ts';
+import { arePaths, selectProjects } from './large-projects.ts';
 
 export interface History {
   readonly name: string;

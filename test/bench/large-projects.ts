@@ -1,8 +1,8 @@
 /** Public commits of large projects that have Redis locks. `lint` is the folder that ESLint is timed on. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { checkOut } from '../../scripts/quality/checkout.js';
-import { root } from './check-timing.js';
+import { checkOut } from '../../scripts/quality/checkout.ts';
+import { root } from './check-timing.ts';
 
 const PROJECTS = [
   { name: 'daytonaio/daytona', commit: 'b5a5d9e78d76c8bcf351f2049620250e0f34eea4', lint: 'apps/api/src' },

@@ -8,8 +8,8 @@ import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median } from '../../scripts/median.mjs';
-import { root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
-import { arePaths, CHECKOUTS_OPTION, checkOutProjects } from './large-projects.js';
+import { root, timeNode, withTemporaryFolder, type Timing } from './check-timing.ts';
+import { arePaths, CHECKOUTS_OPTION, checkOutProjects } from './large-projects.ts';
 
 const { values, positionals } = parseArgs({
   options: { checkouts: CHECKOUTS_OPTION },

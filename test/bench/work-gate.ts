@@ -8,9 +8,9 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { check } from '../runtime/cli/lockproof.js';
-import { recordWork, sumWork } from '../support/work.js';
-import { FIXTURES } from './work-fixtures.js';
+import { check } from '../runtime/cli/lockproof.ts';
+import { recordWork, sumWork } from '../support/work.ts';
+import { FIXTURES } from './work-fixtures.ts';
 
 const TOLERANCE = 0.05;
 const RECORD = join(import.meta.dirname, 'work-counts.json');

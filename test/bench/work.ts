@@ -12,11 +12,11 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Work } from '../../eslint-plugin/dist/project/cache/work.js';
-import { groupBy } from '../../runtime/src/cli/groups.js';
-import { check, lockproofHere } from '../runtime/cli/lockproof.js';
-import { recordResults, recordWork, sumWork } from '../support/work.js';
-import { checkOutCommits, listHistories, type History } from './history.js';
-import { CHECKOUTS_OPTION, checkOutProjects } from './large-projects.js';
+import { groupBy } from '../../runtime/src/cli/groups.ts';
+import { check, lockproofHere } from '../runtime/cli/lockproof.ts';
+import { recordResults, recordWork, sumWork } from '../support/work.ts';
+import { checkOutCommits, listHistories, type History } from './history.ts';
+import { CHECKOUTS_OPTION, checkOutProjects } from './large-projects.ts';
 
 const MAX_ROWS = 20;
 const FLAGS = ['--no-eslint-config', '--threads', '1'];

@@ -1,7 +1,7 @@
 /** What the command palette offers beside the scan. */
 import { expect, it, onTestFinished } from 'vitest';
-import { createProject, wrongLock } from '../extension/support/project.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject, wrongLock } from '../extension/support/project.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 

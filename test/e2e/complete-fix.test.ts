@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from 'vitest';
-import { createProject, type Project } from '../extension/support/project.js';
-import { LOCK_SERVICE } from '../extension/support/samples.js';
-import { lockproof } from '../runtime/cli/lockproof.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject, type Project } from '../extension/support/project.ts';
+import { LOCK_SERVICE } from '../extension/support/samples.ts';
+import { lockproof } from '../runtime/cli/lockproof.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const vscode = await ownVscode();
 const [project, reference] = [createProject(), createProject()];

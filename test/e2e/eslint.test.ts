@@ -1,8 +1,8 @@
 /** Beside an extension that shows what the workspace's own ESLint reports, with the same rules. */
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest';
-import { createProject, repairedLock, wrongLock } from '../extension/support/project.js';
-import { ownVscode } from './workbench/vscode.js';
-import type { Workbench } from './workbench/workbench.js';
+import { createProject, repairedLock, wrongLock } from '../extension/support/project.ts';
+import { ownVscode } from './workbench/vscode.ts';
+import type { Workbench } from './workbench/workbench.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 const CONFIG = `import parser from '@typescript-eslint/parser';

@@ -3,9 +3,9 @@
  * wrong lock, repair it by hand or on save, switch the rule off. The workspace is untrusted, which must not matter.
  */
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { createProject, repairedLock, wrongLock } from '../extension/support/project.js';
-import { violationsIn } from './workbench/accessibility.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject, repairedLock, wrongLock } from '../extension/support/project.ts';
+import { violationsIn } from './workbench/accessibility.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 const THEMES = {

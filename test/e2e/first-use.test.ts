@@ -3,12 +3,12 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { addPlanGate, holdPlans } from '../extension/support/plan-gate.js';
-import { createProject, wrongLock } from '../extension/support/project.js';
-import { MUTEX, mutexCaller } from '../extension/support/samples.js';
-import { poll } from './workbench/poll.js';
-import { ownVscode } from './workbench/vscode.js';
-import type { Workbench } from './workbench/workbench.js';
+import { addPlanGate, holdPlans } from '../extension/support/plan-gate.ts';
+import { createProject, wrongLock } from '../extension/support/project.ts';
+import { MUTEX, mutexCaller } from '../extension/support/samples.ts';
+import { poll } from './workbench/poll.ts';
+import { ownVscode } from './workbench/vscode.ts';
+import type { Workbench } from './workbench/workbench.ts';
 
 const typedCaller = (name: string): string =>
   mutexCaller(name).replace('(work)', '(work: () => Promise<void>)');

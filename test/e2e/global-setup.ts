@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { TestProject } from 'vitest/node';
-import { findTool } from '../../scripts/tools/find-tool.js';
+import { findTool } from '../../scripts/tools/find-tool.ts';
 
 export interface Places {
   /** Folder of the prepared VS Code server. */

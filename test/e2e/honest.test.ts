@@ -5,10 +5,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, onTestFinished } from 'vitest';
-import { createProject, wrongLock } from '../extension/support/project.js';
-import { LONE_ACQUIRE, TESTED_LOCK } from '../extension/support/samples.js';
-import { poll } from './workbench/poll.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject, wrongLock } from '../extension/support/project.ts';
+import { LONE_ACQUIRE, TESTED_LOCK } from '../extension/support/samples.ts';
+import { poll } from './workbench/poll.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 const UNSAFE = /Unsafe: .*sweep\.test\.js:\d/;

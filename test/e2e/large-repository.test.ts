@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
-import { createProject } from '../extension/support/project.js';
-import { createFillers, MUTEX, mutexCaller } from '../extension/support/samples.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject } from '../extension/support/project.ts';
+import { createFillers, MUTEX, mutexCaller } from '../extension/support/samples.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const vscode = await ownVscode();
 const project = createProject();

@@ -1,7 +1,7 @@
 /** The three bugs, pasted into one file without the other half of their locks. */
 import { expect, it, onTestFinished } from 'vitest';
-import { createProject } from '../extension/support/project.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject } from '../extension/support/project.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const PASTED = `import { Redis } from 'ioredis';
 const redis = new Redis();

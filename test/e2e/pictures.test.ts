@@ -2,9 +2,9 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createProject } from '../extension/support/project.js';
-import { FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller } from '../extension/support/samples.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject } from '../extension/support/project.ts';
+import { FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller } from '../extension/support/samples.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 /** Hides decorations that would clutter the pictures. */
 const SETTINGS = {

@@ -1,9 +1,9 @@
 /** A lock without a fix: from its hover and its quick fix to the steps in the panel. */
 import { afterAll, describe, expect, it } from 'vitest';
-import { createProject } from '../extension/support/project.js';
-import { violationsIn } from './workbench/accessibility.js';
-import { poll } from './workbench/poll.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject } from '../extension/support/project.ts';
+import { violationsIn } from './workbench/accessibility.ts';
+import { poll } from './workbench/poll.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const MARKUP = '</script><img src=x onerror=alert(1)>';
 const KEY = `'sweep:lock:${MARKUP}'`;

@@ -2,9 +2,9 @@
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { createProject } from '../extension/support/project.js';
-import { poll } from './workbench/poll.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject } from '../extension/support/project.ts';
+import { poll } from './workbench/poll.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 

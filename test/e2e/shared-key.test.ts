@@ -1,7 +1,7 @@
 /** A NestJS service whose two methods take one key through a helper. A test expects the arguments of one of them. */
 import { expect, it, onTestFinished } from 'vitest';
-import { createProject } from '../extension/support/project.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject } from '../extension/support/project.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const LOCKS = `import { Injectable } from '@nestjs/common';
 import { Redis } from 'ioredis';

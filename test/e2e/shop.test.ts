@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { createShop, type Project } from '../extension/support/project.js';
-import { WRONG } from '../support/wrong-go.js';
-import { poll } from './workbench/poll.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createShop, type Project } from '../extension/support/project.ts';
+import { WRONG } from '../support/wrong-go.ts';
+import { poll } from './workbench/poll.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const IMPORTS = 'import (\n\t"context"\n\t"time"\n\n\t"github.com/redis/go-redis/v9"\n)\n';
 const CANCEL = `import { Redis } from 'ioredis';

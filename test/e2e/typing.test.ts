@@ -1,8 +1,8 @@
 /** Diagnostics keep up with somebody who types fast, however the editor puts its questions. */
 import { it, onTestFinished } from 'vitest';
-import { createProject } from '../extension/support/project.js';
-import { poll } from './workbench/poll.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject } from '../extension/support/project.ts';
+import { poll } from './workbench/poll.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 

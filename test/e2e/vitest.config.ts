@@ -1,6 +1,6 @@
 import { configDefaults, defineConfig } from 'vitest/config';
-import { recordRuns } from '../support/run-recorder.js';
-import { STEP_TIMEOUT_MS } from './workbench/poll.js';
+import { recordRuns } from '../support/run-recorder.ts';
+import { STEP_TIMEOUT_MS } from './workbench/poll.ts';
 
 /** Slow files that run only with `FULL=1`. */
 const LATER = [

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { createProject } from '../extension/support/project.js';
-import { ownVscode } from './workbench/vscode.js';
+import { createProject } from '../extension/support/project.ts';
+import { ownVscode } from './workbench/vscode.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 

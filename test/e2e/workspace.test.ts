@@ -2,9 +2,9 @@
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createProject, repairedLock, wrongLock } from '../extension/support/project.js';
-import { ownVscode } from './workbench/vscode.js';
-import type { Workbench } from './workbench/workbench.js';
+import { createProject, repairedLock, wrongLock } from '../extension/support/project.ts';
+import { ownVscode } from './workbench/vscode.ts';
+import type { Workbench } from './workbench/workbench.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 /** What no file shows by itself: one acquires the lock, another deletes it. */

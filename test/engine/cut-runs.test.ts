@@ -1,6 +1,6 @@
 /** A run that was cut proves no absence. What it has seen before the cut is still reported. */
 import { describe, expect, test } from 'vitest';
-import { listFindings, listFindingsOfCutRuns } from './step-limits.js';
+import { listFindings, listFindingsOfCutRuns } from './step-limits.ts';
 
 const START = `import { Redis } from 'ioredis'; import { crane, log } from 'harbour'; const redis = new Redis();
 const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";

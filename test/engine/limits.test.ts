@@ -1,7 +1,7 @@
 /** The analysis ends on any input, and says where it gave up. */
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../eslint-plugin/engine/dist/index.js';
-import { analyzeFiles, textOf } from './project.js';
+import { analyzeFiles, textOf } from './project.ts';
 
 const lock = (work: string, name = 'ship'): string => `export async function ${name}(id) {
   if (!(await redis.set('${name}:' + id, '1', 'EX', 9, 'NX'))) return;

@@ -9,7 +9,7 @@ import {
 } from '../../eslint-plugin/engine/dist/index.js';
 import { NO_NAMES } from '../../eslint-plugin/engine/dist/models/index.js';
 import type { Node, Program } from '../../eslint-plugin/engine/dist/syntax.js';
-import { linkParents } from './parents.js';
+import { linkParents } from './parents.ts';
 
 const parse = (text: string): Program =>
   linkParents(parseForESLint(text, { range: true, loc: true, sourceType: 'module' }).ast as Program);

@@ -1,6 +1,6 @@
 /** Analyses a program again and again with fewer steps. */
 import type { Host } from '../../eslint-plugin/engine/dist/index.js';
-import { analyzeFiles } from './project.js';
+import { analyzeFiles } from './project.ts';
 
 type Files = Parameters<typeof analyzeFiles>[0];
 

@@ -1,7 +1,7 @@
 /** What a trace records about each command, and which imported helpers it follows. */
 import { describe, expect, test } from 'vitest';
 import { argumentsOf, roleOf, type Command } from '../../eslint-plugin/engine/dist/index.js';
-import { analyzeFiles, textOf } from './project.js';
+import { analyzeFiles, textOf } from './project.ts';
 
 const inFunction = (body: string): string => `export async function ship(key, token, ms) { ${body} }`;
 

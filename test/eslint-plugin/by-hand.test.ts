@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lint, root } from './lint.js';
-import { plugin } from './plugin.js';
-import { locked } from './rules/snippets.js';
+import { lint, root } from './lint.ts';
+import { plugin } from './plugin.ts';
+import { locked } from './rules/snippets.ts';
 
 const IOREDIS =
   "import { Redis } from 'ioredis';\nimport { randomUUID } from 'node:crypto';\nconst redis = new Redis();\n";

@@ -6,9 +6,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { compareSeed, findDisagreement } from '../../scripts/quality/differential/index.js';
-import { startOracle } from '../../scripts/quality/differential/oracle/index.js';
-import { readSeeds } from '../../scripts/quality/differential/seeds.js';
+import { compareSeed, findDisagreement } from '../../scripts/quality/differential/index.ts';
+import { startOracle } from '../../scripts/quality/differential/oracle/index.ts';
+import { readSeeds } from '../../scripts/quality/differential/seeds.ts';
 
 const SAMPLE = { name: 'ci', mutantsPerSeed: 24, analysed: ['broken'] } as const;
 const LIST = join(import.meta.dirname, 'fixtures/known-survivors.txt');

@@ -4,9 +4,9 @@ import { dirname, join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { SNIPPETS } from './first-tries.js';
-import { plugin } from './plugin.js';
-import { inProject } from './rules/projects.js';
+import { SNIPPETS } from './first-tries.ts';
+import { plugin } from './plugin.ts';
+import { inProject } from './rules/projects.ts';
 
 /** No fix rewrites a GET that answers a callback, or a promisified method of an unknown client. */
 const REPAIRED_BY_HAND = ['a callback unlock in two steps', 'a release through promisified commands'];

@@ -1,10 +1,10 @@
 /** The law of guesses: code that the analysis cannot read, or has no steps left for, never creates a finding. `SEED=2` hides other places. */
 import { describe, expect, test } from 'vitest';
-import { analyse } from '../../scripts/quality/differential/analysis.js';
-import { hideCode } from '../../scripts/quality/differential/hidden-code.js';
-import { readSeeds, withClients } from '../../scripts/quality/differential/seeds.js';
-import { draw, SEED } from '../../scripts/quality/draw.js';
-import { listFindingsOfCutRuns } from '../engine/step-limits.js';
+import { analyse } from '../../scripts/quality/differential/analysis.ts';
+import { hideCode } from '../../scripts/quality/differential/hidden-code.ts';
+import { readSeeds, withClients } from '../../scripts/quality/differential/seeds.ts';
+import { draw, SEED } from '../../scripts/quality/draw.ts';
+import { listFindingsOfCutRuns } from '../engine/step-limits.ts';
 
 const COUNT = process.env.FULL ? 4 : 1;
 

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { plugin } from './plugin.js';
+import { plugin } from './plugin.ts';
 
 let folder: string;
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { LIBRARIES } from '../../eslint-plugin/engine/dist/knowledge/libraries.js';
 import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
-import { setUp } from './project/support.js';
+import { setUp } from './project/support.ts';
 
 /** The key has no lock word, so only the library shows that it is a lock. */
 const KEY = "'crane:' + id";

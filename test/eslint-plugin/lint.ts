@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { ESLint, type Linter } from 'eslint';
-import { plugin } from './plugin.js';
+import { plugin } from './plugin.ts';
 
 export const root = join(import.meta.dirname, '../..');
 

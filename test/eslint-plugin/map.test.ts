@@ -10,7 +10,7 @@ import java from 'eslint-plugin-lockproof/java';
 import { elsewhereIn, mapLocks } from 'eslint-plugin-lockproof/map';
 import python from 'eslint-plugin-lockproof/python';
 import { expect, it, onTestFinished } from 'vitest';
-import { plugin } from './plugin.js';
+import { plugin } from './plugin.ts';
 
 const PARSERS: Readonly<Record<string, Linter.Parser>> = { '.go': go, '.java': java, '.py': python };
 

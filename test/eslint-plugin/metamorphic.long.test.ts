@@ -3,13 +3,13 @@
  * By default a sample of the fixtures is run. `SHARE=1` runs all, and `SEED=2` makes other choices.
  */
 import { expect, test } from 'vitest';
-import { draw } from '../../scripts/quality/draw.js';
-import { isInShare } from '../support/share.js';
-import { isScript, manifest, type Files } from './fixes/fix-project.js';
-import { renameLocals } from './fixes/golden/rename-locals.js';
-import { moveDeclarations, moveStrings, type Choose } from './metamorphic/moves.js';
-import { listPrograms, type Program } from './metamorphic/programs.js';
-import { setUp } from './project/support.js';
+import { draw } from '../../scripts/quality/draw.ts';
+import { isInShare } from '../support/share.ts';
+import { isScript, manifest, type Files } from './fixes/fix-project.ts';
+import { renameLocals } from './fixes/golden/rename-locals.ts';
+import { moveDeclarations, moveStrings, type Choose } from './metamorphic/moves.ts';
+import { listPrograms, type Program } from './metamorphic/programs.ts';
+import { setUp } from './project/support.ts';
 
 /** Returns the files that replace one file, or null if the change does not apply to it. */
 type Change = (path: string, text: string, choose: Choose, program: Program) => Files | null;

@@ -1,10 +1,10 @@
 /** A lock that passes must stop passing, and stay on the list, when it is broken. `SHARE=1` runs every mutant. */
 import { expect, test } from 'vitest';
-import { mutateLocks } from '../../scripts/quality/mutants.js';
-import { MUTATIONS } from '../../scripts/quality/mutations.js';
-import { isInShare } from '../support/share.js';
-import { listExamples, listGoldenResults } from './mutants/corpus.js';
-import { setUp } from './project/support.js';
+import { mutateLocks } from '../../scripts/quality/mutants.ts';
+import { MUTATIONS } from '../../scripts/quality/mutations.ts';
+import { isInShare } from '../support/share.ts';
+import { listExamples, listGoldenResults } from './mutants/corpus.ts';
+import { setUp } from './project/support.ts';
 
 const GOLDEN_SHARE = 0.08;
 

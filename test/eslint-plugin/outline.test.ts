@@ -1,7 +1,7 @@
 /** What editors draw of a lock: each report leads to the other half of its bug. */
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import { plugin } from './plugin.js';
+import { plugin } from './plugin.ts';
 
 const UNLOCK = `const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";`;
 

@@ -4,8 +4,8 @@ import { Linter } from 'eslint';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
-import { plugin } from './plugin.js';
-import { program } from './programs.js';
+import { plugin } from './plugin.ts';
+import { program } from './programs.ts';
 
 /** Every text holds the name '', so that the gate is open for all. */
 const OPEN = { lockproof: { clients: [''] } };

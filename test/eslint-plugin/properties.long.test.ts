@@ -4,9 +4,9 @@ import { Linter } from 'eslint';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { join } from 'node:path';
-import { root } from './lint.js';
-import { plugin } from './plugin.js';
-import { program } from './programs.js';
+import { root } from './lint.ts';
+import { plugin } from './plugin.ts';
+import { program } from './programs.ts';
 
 const all = plugin.configs.all;
 const FILE = join(root, 'src.ts');

@@ -1,7 +1,7 @@
 /** What a hover and a picture tell of a finding: who does what, on which line, and whose lock it is then. */
 import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import { plugin } from './plugin.js';
+import { plugin } from './plugin.ts';
 
 const HEAD = `import { Redis } from 'ioredis';
 import { randomUUID } from 'node:crypto';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { clientKinds, type Connected } from '../support/clients.js';
+import { clientKinds, type Connected } from '../support/clients.ts';
 
 export const FOLDER = join(import.meta.dirname, 'fixtures/repairs');
 

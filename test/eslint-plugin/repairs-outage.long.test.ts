@@ -1,9 +1,9 @@
 /** Repaired locks, with each client, while Redis refuses, hangs or is away: two never hold one, and all work again afterwards. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Connected } from '../support/clients.js';
-import { useFaultyRedis } from '../support/faulty-redis.js';
-import { until } from '../support/until.js';
-import { connect, LITERAL, repairs, runOf, type Repair, type Run } from './repair-pairs.js';
+import type { Connected } from '../support/clients.ts';
+import { useFaultyRedis } from '../support/faulty-redis.ts';
+import { until } from '../support/until.ts';
+import { connect, LITERAL, repairs, runOf, type Repair, type Run } from './repair-pairs.ts';
 
 interface User {
   repair: Repair;

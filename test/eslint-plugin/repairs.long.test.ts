@@ -7,12 +7,12 @@ import { LOST_CHANNEL } from 'lockproof/events';
 import { fromSection, lateReleaseTimeline, runTimeline, type TimelineReport } from 'lockproof/testing';
 import ts from 'typescript';
 import { describe, expect, test, vi } from 'vitest';
-import { copyOutside } from '../support/copy-outside.js';
-import { requireOwnProcess } from '../support/own-process.js';
-import { ownRedis } from '../support/redis.js';
-import { manifest } from './fixes/fix-project.js';
-import { lint, root } from './lint.js';
-import { connect, FOLDER, pathOf, repairs, runOf, textOf, type Repair } from './repair-pairs.js';
+import { copyOutside } from '../support/copy-outside.ts';
+import { requireOwnProcess } from '../support/own-process.ts';
+import { ownRedis } from '../support/redis.ts';
+import { manifest } from './fixes/fix-project.ts';
+import { lint, root } from './lint.ts';
+import { connect, FOLDER, pathOf, repairs, runOf, textOf, type Repair } from './repair-pairs.ts';
 
 const TTL_MS = 500;
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
 import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
-import { root } from './lint.js';
-import { plugin } from './plugin.js';
+import { root } from './lint.ts';
+import { plugin } from './plugin.ts';
 
 const PACKAGES = [
   'acorn',

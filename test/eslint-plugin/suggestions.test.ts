@@ -5,11 +5,11 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { Redis } from 'ioredis';
 import { describe, expect, test } from 'vitest';
-import { copyOutside } from '../support/copy-outside.js';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
-import { manifest } from './fixes/fix-project.js';
-import { lint } from './lint.js';
+import { copyOutside } from '../support/copy-outside.ts';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
+import { manifest } from './fixes/fix-project.ts';
+import { lint } from './lint.ts';
 
 interface Locks {
   lock: (sku: string) => Promise<boolean>;

@@ -2,8 +2,8 @@
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, test } from 'vitest';
-import { START } from '../engine/checkers/analyzed.js';
-import { plugin } from './plugin.js';
+import { START } from '../engine/checkers/analyzed.ts';
+import { plugin } from './plugin.ts';
 
 const SURROUNDINGS: Readonly<Record<string, (lines: string) => string>> = {
   'a route': (lines) => `router.post('/pay', signedIn, async ({ params: { id } }) => { ${lines} });`,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { languageOf, localize, message } from '../../eslint-plugin/src/support/text.js';
+import { languageOf, localize, message } from '../../eslint-plugin/src/support/text.ts';
 
 it('selects one language at every depth and keeps untranslated entries', () => {
   const catalog = {

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, test } from 'vitest';
-import { root } from './lint.js';
-import { plugin } from './plugin.js';
+import { root } from './lint.ts';
+import { plugin } from './plugin.ts';
 
 const FOLDER = join(import.meta.dirname, 'fixtures/verdicts');
 const linter = new Linter({ cwd: root });

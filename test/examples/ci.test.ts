@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { lockproof, root } from '../runtime/cli/lockproof.js';
-import { project } from '../runtime/cli/project.js';
+import { lockproof, root } from '../runtime/cli/lockproof.ts';
+import { project } from '../runtime/cli/project.ts';
 
 const read = (name: string): unknown => parse(readFileSync(join(root, 'examples', name), 'utf8'));
 

@@ -2,11 +2,11 @@
 import { createLocks } from 'lockproof';
 import { VirtualClock } from 'lockproof/testing';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { lead } from '../../examples/cron-leader/src/lead.js';
-import { ADAPTER } from '../../runtime/src/clients/adapter.js';
-import { adapterOf } from '../../runtime/src/clients/index.js';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { lead } from '../../examples/cron-leader/src/lead.ts';
+import { ADAPTER } from '../../runtime/src/clients/adapter.ts';
+import { adapterOf } from '../../runtime/src/clients/index.ts';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const { redis } = await ownRedis();
 const EVERY_SECOND = '* * * * * *';

@@ -7,7 +7,7 @@ import * as forMidway from 'example-midway/locked.js';
 import * as forNest from 'example-nestjs/locked.js';
 import { createLocks, Locks } from 'lockproof';
 import { expect, onTestFinished, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
+import { ownRedis } from '../support/redis.ts';
 
 const { redis } = await ownRedis();
 const locks = createLocks(redis, { ttlMs: 30_000 });

@@ -8,8 +8,8 @@ import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import type { Result } from 'order-inventory/demo/demo.js';
 import { describe as inTurn, expect, test as oneByOne } from 'vitest';
-import { copyOutside } from '../support/copy-outside.js';
-import { V8_FLAGS } from '../support/v8-flags.js';
+import { copyOutside } from '../support/copy-outside.ts';
+import { V8_FLAGS } from '../support/v8-flags.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../examples/order-inventory/', import.meta.url));
 const COPY = copyOutside(EXAMPLE);

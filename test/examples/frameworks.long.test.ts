@@ -1,14 +1,14 @@
 /** The examples for frameworks, on a real Redis and PostgreSQL: concurrent callers run one at a time, and a lost lease ends the work. */
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { until } from '../support/until.js';
-import { bullmq } from './frameworks/bullmq.js';
-import type { Running } from './frameworks/example.js';
-import { midway } from './frameworks/midway.js';
-import { nestjs } from './frameworks/nestjs.js';
-import { nextjs } from './frameworks/nextjs.js';
-import { startReplica, type Replica } from './frameworks/replica.js';
-import { startSurroundings, type Surroundings } from './frameworks/surroundings.js';
+import { until } from '../support/until.ts';
+import { bullmq } from './frameworks/bullmq.ts';
+import type { Running } from './frameworks/example.ts';
+import { midway } from './frameworks/midway.ts';
+import { nestjs } from './frameworks/nestjs.ts';
+import { nextjs } from './frameworks/nextjs.ts';
+import { startReplica, type Replica } from './frameworks/replica.ts';
+import { startSurroundings, type Surroundings } from './frameworks/surroundings.ts';
 
 const EXAMPLES = [nestjs, nextjs, bullmq, midway];
 

@@ -18,7 +18,7 @@ import { race } from 'order-inventory/demo/race.js';
 import * as renewedOrder from 'order-inventory/renewed/place-order.js';
 import type { Order } from 'order-inventory/shop.js';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { until } from '../support/until.js';
+import { until } from '../support/until.ts';
 
 const SERVICE = fileURLToPath(new URL('../../examples/order-inventory/src/', import.meta.url));
 const BEFORE = { ...beforeOrder, ...beforeStock };

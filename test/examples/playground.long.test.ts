@@ -5,8 +5,8 @@ import { openPlayground, type Playground } from 'order-inventory/playground/play
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requireBrowser } from '../../scripts/setup/tools.mjs';
-import { startBrowser } from '../e2e/workbench/browser.js';
-import { startPostgresServer, type PostgresServer } from '../support/postgres-server.js';
+import { startBrowser } from '../e2e/workbench/browser.ts';
+import { startPostgresServer, type PostgresServer } from '../support/postgres-server.ts';
 
 const PICTURES = process.env.PICTURES ?? join(import.meta.dirname, '../../artifacts/playground');
 /** Below the test's own timeout, so that a failure names the step. */

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import { expect, test } from 'vitest';
-import { readMarkdown } from '../support/markdown.js';
-import { until } from '../support/until.js';
+import { readMarkdown } from '../support/markdown.ts';
+import { until } from '../support/until.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 

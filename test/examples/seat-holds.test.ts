@@ -3,11 +3,11 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { cancel, confirm, reserve, sweep } from '../../examples/seat-holds/src/seat-holds.js';
-import { readPage, root } from '../runtime/pages/page.js';
-import { startPostgresServer } from '../support/postgres-server.js';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { cancel, confirm, reserve, sweep } from '../../examples/seat-holds/src/seat-holds.ts';
+import { readPage, root } from '../runtime/pages/page.ts';
+import { startPostgresServer } from '../support/postgres-server.ts';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const read = (name: string): string => readFileSync(join(root, 'examples/seat-holds/src', name), 'utf8');
 

@@ -1,9 +1,9 @@
 /** What the editor says and offers where the cause of a finding stands elsewhere. */
 import { expect, it } from 'vitest';
 import { CodeActionTriggerKind, DiagnosticSeverity } from 'vscode-languageserver/node';
-import { RaceRequest } from '../../extension/src/protocol/messages.js';
-import { FINISH, MUTEX, mutexCaller, REDIS, START } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { RaceRequest } from '../../extension/src/protocol/messages.ts';
+import { FINISH, MUTEX, mutexCaller, REDIS, START } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const server = await shareServer({ isExtension: true });
 

@@ -8,9 +8,9 @@ import {
   DocumentDiagnosticRequest,
   LSPErrorCodes,
 } from 'vscode-languageserver/node';
-import { wrongLock } from './support/project.js';
-import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, REDIS, START } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { wrongLock } from './support/project.ts';
+import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, REDIS, START } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const RULE = 'lockproof/no-blind-release';
 const ACQUIRE = "redis.set(lockKey, crypto.randomUUID(), 'PX', 900, 'NX')";

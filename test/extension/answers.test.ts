@@ -1,9 +1,9 @@
 /** A finding's related locations, hover and translation, also in Lua. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { DebugInfoRequest } from '../../extension/src/protocol/messages.js';
-import { LanguageServer } from './support/language-server.js';
-import type { OpenDocument } from './support/open-document.js';
-import { createProject, wrongLock, type Project } from './support/project.js';
+import { DebugInfoRequest } from '../../extension/src/protocol/messages.ts';
+import { LanguageServer } from './support/language-server.ts';
+import type { OpenDocument } from './support/open-document.ts';
+import { createProject, wrongLock, type Project } from './support/project.ts';
 
 let project: Project;
 let server: LanguageServer;

@@ -2,14 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { LanguageServer } from './support/language-server.js';
-import { createProject, wrongLock, type Project } from './support/project.js';
+import { LanguageServer } from './support/language-server.ts';
+import { createProject, wrongLock, type Project } from './support/project.ts';
 import {
   wrongLockAmongDecorators,
   wrongLockInCommonJs,
   wrongLockInJavaScript,
   wrongLockWithJsx,
-} from './support/texts.js';
+} from './support/texts.ts';
 
 const ACQUIRE = "redis.set(key, 'locked', 'PX', 8000, 'NX')";
 const RELEASE = 'redis.del(key)';

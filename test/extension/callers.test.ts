@@ -1,8 +1,8 @@
 /** What the editor says at the calls of a helper, and of the open files' locks. */
 import { expect, it } from 'vitest';
-import { AnnotateRequest, OpenLocksRequest } from '../../extension/src/protocol/messages.js';
-import { MUTEX, mutexCaller } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { AnnotateRequest, OpenLocksRequest } from '../../extension/src/protocol/messages.ts';
+import { MUTEX, mutexCaller } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const server = await shareServer({ isExtension: true });
 const listOpenLocks = () => server.connection.sendRequest(OpenLocksRequest);

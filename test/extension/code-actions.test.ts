@@ -3,22 +3,22 @@ import type { Edit } from 'eslint-plugin-lockproof/project';
 import { mapRange } from 'eslint-plugin-lockproof/project';
 import { describe, expect, it } from 'vitest';
 import { CodeActionTriggerKind, Range } from 'vscode-languageserver/node';
-import { isDroppedOnSave } from '../../extension/src/client/save-actions.js';
+import { isDroppedOnSave } from '../../extension/src/client/save-actions.ts';
 import {
   annotate,
   disableFile,
   disableLine,
   findCommentStyle,
-} from '../../extension/src/server/analysis/comments.js';
-import { editsBetween } from '../../extension/src/server/analysis/edits.js';
-import type { EditorFinding } from '../../extension/src/server/analysis/types.js';
+} from '../../extension/src/server/analysis/comments.ts';
+import { editsBetween } from '../../extension/src/server/analysis/edits.ts';
+import type { EditorFinding } from '../../extension/src/server/analysis/types.ts';
 import {
   asksForFixAll,
   asksForQuickFixes,
   listQuickFixes,
   toAction,
-} from '../../extension/src/server/answers/code-actions.js';
-import { findingsIn } from '../../extension/src/server/answers/diagnostics.js';
+} from '../../extension/src/server/answers/code-actions.ts';
+import { findingsIn } from '../../extension/src/server/answers/diagnostics.ts';
 
 const uri = 'file:///stock.ts';
 const rule = 'lockproof/no-blind-release';

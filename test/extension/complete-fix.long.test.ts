@@ -9,10 +9,10 @@ import {
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.js';
-import { lockproof } from '../runtime/cli/lockproof.js';
-import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller, REDIS } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.ts';
+import { lockproof } from '../runtime/cli/lockproof.ts';
+import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller, REDIS } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 type Files = Record<string, string>;
 type Workspace = ReturnType<typeof createWorkspace>;

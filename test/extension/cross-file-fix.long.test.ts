@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CodeActionResolveRequest, ExecuteCommandRequest, type CodeAction } from 'vscode-languageserver/node';
-import { until } from '../support/until.js';
-import type { OpenDocument } from './support/open-document.js';
-import { createShop } from './support/project.js';
-import { MUTEX, mutexCaller, REDIS } from './support/samples.js';
-import { splitLocks, tryShop } from './support/shop.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { until } from '../support/until.ts';
+import type { OpenDocument } from './support/open-document.ts';
+import { createShop } from './support/project.ts';
+import { MUTEX, mutexCaller, REDIS } from './support/samples.ts';
+import { splitLocks, tryShop } from './support/shop.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const server = await shareServer({ isExtension: true });
 

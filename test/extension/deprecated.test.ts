@@ -1,7 +1,7 @@
 /** Deprecated settings keep their effect. */
 import { expect, it, onTestFinished } from 'vitest';
-import { LanguageServer } from './support/language-server.js';
-import { createProject, wrongLock } from './support/project.js';
+import { LanguageServer } from './support/language-server.ts';
+import { createProject, wrongLock } from './support/project.ts';
 
 it('honours maxFileSizeKb and fixes', async () => {
   const project = createProject();

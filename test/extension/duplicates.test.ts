@@ -1,6 +1,6 @@
 /** What another extension shows already is not shown twice. */
 import { describe, expect, it } from 'vitest';
-import { ruleOf, withoutDuplicates, type Marker } from '../../extension/src/client/duplicates.js';
+import { ruleOf, withoutDuplicates, type Marker } from '../../extension/src/client/duplicates.ts';
 
 const at = (source: string, code: string, line: number, character = 0): Marker => ({
   source,

@@ -15,10 +15,10 @@ import {
   ScanUpdateNotification,
   type FindingParams,
   type ScanUpdate,
-} from '../../extension/src/protocol/messages.js';
-import { createProject, repairedLock } from './support/project.js';
-import { createFillers, HANDED_OVER, MUTEX, mutexCaller } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+} from '../../extension/src/protocol/messages.ts';
+import { createProject, repairedLock } from './support/project.ts';
+import { createFillers, HANDED_OVER, MUTEX, mutexCaller } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const trusted = await shareServer({ isExtension: true, trusted: true });
 const restricted = await shareServer({ isExtension: true });

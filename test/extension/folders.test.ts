@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import { expect, it } from 'vitest';
-import { folderOf, isUntitled, modelPathOf, pathOf } from '../../extension/src/server/folders.js';
+import { folderOf, isUntitled, modelPathOf, pathOf } from '../../extension/src/server/folders.ts';
 
 const folders = ['/home/dev', '/home/dev/shop/api', '/home/dev/shop', '/home/dev/shop/api-old'].map(
   (path) => ({

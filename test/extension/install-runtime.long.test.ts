@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
-import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.js';
-import { ADD_RUNTIME } from '../../extension/src/protocol/names.js';
-import { isUncPath, listProgramPaths } from '../../runtime/src/cli/install/manager.js';
-import { until } from '../support/until.js';
-import { repairedLock, wrongLock } from './support/project.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.ts';
+import { ADD_RUNTIME } from '../../extension/src/protocol/names.ts';
+import { isUncPath, listProgramPaths } from '../../runtime/src/cli/install/manager.ts';
+import { until } from '../support/until.ts';
+import { repairedLock, wrongLock } from './support/project.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const tools = mkdtempSync(join(tmpdir(), 'lockproof-tools-'));
 writeFileSync(join(tools, 'pnpm'), '#!/bin/sh\n. ./install.sh\n', { mode: 0o755 });

@@ -9,12 +9,12 @@ import {
   ScanRequest,
   ScanUpdateNotification,
   type ScanUpdate,
-} from '../../extension/src/protocol/messages.js';
-import type { Settings } from '../../extension/src/protocol/settings.js';
-import { until } from '../support/until.js';
-import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller, START } from './support/samples.js';
-import { wrongLock } from './support/project.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+} from '../../extension/src/protocol/messages.ts';
+import type { Settings } from '../../extension/src/protocol/settings.ts';
+import { until } from '../support/until.ts';
+import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller, START } from './support/samples.ts';
+import { wrongLock } from './support/project.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const server = await shareServer();
 const { connection } = server;

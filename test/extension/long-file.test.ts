@@ -1,9 +1,9 @@
 /** A long file is analysed once typing has stopped, unless the edit is in lock code. */
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import type { Diagnostic } from 'vscode-languageserver/node';
-import { until } from '../support/until.js';
-import { LanguageServer } from './support/language-server.js';
-import { createProject, wrongLock } from './support/project.js';
+import { until } from '../support/until.ts';
+import { LanguageServer } from './support/language-server.ts';
+import { createProject, wrongLock } from './support/project.ts';
 
 const LONG = `${wrongLock}${'// A line that makes the file long.\n'.repeat(500)}`;
 const linesOf = (diagnostics: readonly Diagnostic[]): number[] =>

@@ -1,11 +1,11 @@
 /** The server in editors that have neither the extension nor pull diagnostics. */
 import { spawnSync } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
-import { until } from '../support/until.js';
-import { BUNDLE, LanguageServer } from './support/language-server.js';
-import { createProject } from './support/project.js';
-import { BLIND_KV, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller } from './support/samples.js';
-import { createWorkspace } from './support/workspace.js';
+import { until } from '../support/until.ts';
+import { BUNDLE, LanguageServer } from './support/language-server.ts';
+import { createProject } from './support/project.ts';
+import { BLIND_KV, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller } from './support/samples.ts';
+import { createWorkspace } from './support/workspace.ts';
 
 it('pushes diagnostics, also for a change in another file, and fixes across files without trust', async () => {
   const project = createProject();

@@ -1,8 +1,8 @@
 /** Go, Java and Python in the editor: findings, the other half of the bug, quick fixes, and the settings that leave them out. */
 import { expect, it, onTestFinished } from 'vitest';
-import { LanguageServer } from './support/language-server.js';
-import { createProject } from './support/project.js';
-import { WRONG } from '../support/wrong-go.js';
+import { LanguageServer } from './support/language-server.ts';
+import { createProject } from './support/project.ts';
+import { WRONG } from '../support/wrong-go.ts';
 
 async function open(settings?: object, text = WRONG, file = 'order.go', language = 'go') {
   const project = createProject();

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, it } from 'vitest';
-import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.js';
-import { findInstalledTool } from '../../scripts/tools/find-tool.js';
+import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.ts';
+import { findInstalledTool } from '../../scripts/tools/find-tool.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const cwd = join(root, 'extension');

@@ -13,12 +13,12 @@ import {
   RaceRequest,
   ScanRequest,
   type FindingParams,
-} from '../../extension/src/protocol/messages.js';
-import { withFileName } from '../../extension/src/server/analysis/messages.js';
-import type { OpenDocument } from './support/open-document.js';
-import { addPlanGate, holdPlans } from './support/plan-gate.js';
-import { MUTEX, mutexCaller, READ_MUTEX, REDIS } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+} from '../../extension/src/protocol/messages.ts';
+import { withFileName } from '../../extension/src/server/analysis/messages.ts';
+import type { OpenDocument } from './support/open-document.ts';
+import { addPlanGate, holdPlans } from './support/plan-gate.ts';
+import { MUTEX, mutexCaller, READ_MUTEX, REDIS } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const server = await shareServer({ isExtension: true, trusted: true });
 const { connection } = server;

@@ -1,13 +1,13 @@
 /** The race of a finding: its steps, hover and page. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { MarkupContent } from 'vscode-languageserver/node';
-import { renderPage } from '../../extension/src/client/race/page.js';
-import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.js';
-import { LanguageServer } from './support/language-server.js';
-import type { OpenDocument } from './support/open-document.js';
-import { createProject, wrongLock, type Project } from './support/project.js';
-import { COMPARE_AND_DELETE, FINISH, REDIS, START } from './support/samples.js';
-import { createWorkspace } from './support/workspace.js';
+import { renderPage } from '../../extension/src/client/race/page.ts';
+import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.ts';
+import { LanguageServer } from './support/language-server.ts';
+import type { OpenDocument } from './support/open-document.ts';
+import { createProject, wrongLock, type Project } from './support/project.ts';
+import { COMPARE_AND_DELETE, FINISH, REDIS, START } from './support/samples.ts';
+import { createWorkspace } from './support/workspace.ts';
 
 let project: Project;
 let server: LanguageServer;

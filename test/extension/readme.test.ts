@@ -2,9 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { readMarkdown } from '../support/markdown.js';
-import { setUp } from '../eslint-plugin/project/support.js';
-import { wrongLock } from './support/project.js';
+import { readMarkdown } from '../support/markdown.ts';
+import { setUp } from '../eslint-plugin/project/support.ts';
+import { wrongLock } from './support/project.ts';
 
 const extension = resolve(import.meta.dirname, '../../extension');
 const READMES = ['README.md', 'README.zh-CN.md'].map((name) => {

@@ -1,12 +1,12 @@
 /** The repair by hand in the hover and in the panel. */
 import { expect, it } from 'vitest';
-import { renderPage } from '../../extension/src/client/race/page.js';
-import { followEdit, type RepairSection } from '../../extension/src/client/race/repair.js';
-import { RaceRequest, type RepairByHand } from '../../extension/src/protocol/messages.js';
-import { commandLink } from '../../extension/src/protocol/names.js';
-import type { OpenDocument } from './support/open-document.js';
-import { REDIS } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { renderPage } from '../../extension/src/client/race/page.ts';
+import { followEdit, type RepairSection } from '../../extension/src/client/race/repair.ts';
+import { RaceRequest, type RepairByHand } from '../../extension/src/protocol/messages.ts';
+import { commandLink } from '../../extension/src/protocol/names.ts';
+import type { OpenDocument } from './support/open-document.ts';
+import { REDIS } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const server = await shareServer({ isExtension: true });
 const otherEditor = await shareServer();

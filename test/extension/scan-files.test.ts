@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { ListFilesRequest } from '../../extension/src/protocol/messages.js';
-import { LanguageServer } from './support/language-server.js';
-import { createProject } from './support/project.js';
+import { ListFilesRequest } from '../../extension/src/protocol/messages.ts';
+import { LanguageServer } from './support/language-server.ts';
+import { createProject } from './support/project.ts';
 
 it('lists a committed file that .gitignore matches, and no other ignored or vendored one', async () => {
   const { folder, write, remove } = createProject();

@@ -10,10 +10,10 @@ import {
   ScanUpdateNotification,
   type ScanPart,
   type ScanUpdate,
-} from '../../extension/src/protocol/messages.js';
-import { until } from '../support/until.js';
-import { LanguageServer } from './support/language-server.js';
-import { createProject, wrongLock, type Project } from './support/project.js';
+} from '../../extension/src/protocol/messages.ts';
+import { until } from '../support/until.ts';
+import { LanguageServer } from './support/language-server.ts';
+import { createProject, wrongLock, type Project } from './support/project.ts';
 
 const FILES = 5_000;
 /** Every so many files one has a wrong lock. */

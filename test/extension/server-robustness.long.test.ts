@@ -12,12 +12,12 @@ import {
   type CodeAction,
   type Diagnostic,
 } from 'vscode-languageserver/node';
-import { TrustedNotification } from '../../extension/src/protocol/messages.js';
-import { until } from '../support/until.js';
-import { WRONG } from '../support/wrong-go.js';
-import { BUNDLE, LanguageServer } from './support/language-server.js';
-import type { OpenDocument } from './support/open-document.js';
-import { createProject, repairedLock, wrongLock, type Project } from './support/project.js';
+import { TrustedNotification } from '../../extension/src/protocol/messages.ts';
+import { until } from '../support/until.ts';
+import { WRONG } from '../support/wrong-go.ts';
+import { BUNDLE, LanguageServer } from './support/language-server.ts';
+import type { OpenDocument } from './support/open-document.ts';
+import { createProject, repairedLock, wrongLock, type Project } from './support/project.ts';
 
 const TOKEN = 'lockproof/require-unique-token';
 const RELEASE = 'lockproof/no-blind-release';

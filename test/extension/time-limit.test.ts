@@ -2,8 +2,8 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
-import { AnalysisThread, QuarantinedError } from '../../extension/src/server/analysis/thread.js';
-import type { Target } from '../../extension/src/server/analysis/types.js';
+import { AnalysisThread, QuarantinedError } from '../../extension/src/server/analysis/thread.ts';
+import type { Target } from '../../extension/src/server/analysis/types.ts';
 
 const workers = vi.hoisted((): (EventEmitter & { isTerminated: boolean })[] => []);
 

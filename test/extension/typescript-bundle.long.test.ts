@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { parseTypeScript } from '../../extension/src/server/analysis/typescript.js';
+import { parseTypeScript } from '../../extension/src/server/analysis/typescript.ts';
 
 type Parse = typeof parseTypeScript;
 

@@ -6,11 +6,11 @@ import {
   type CodeAction,
   type MarkupContent,
 } from 'vscode-languageserver/node';
-import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.js';
-import { until } from '../support/until.js';
-import type { OpenDocument } from './support/open-document.js';
-import { HANDED_OVER, MUTEX, mutexCaller, TESTED_LOCK } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.ts';
+import { until } from '../support/until.ts';
+import type { OpenDocument } from './support/open-document.ts';
+import { HANDED_OVER, MUTEX, mutexCaller, TESTED_LOCK } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const server = await shareServer({ isExtension: true });
 const { connection } = server;

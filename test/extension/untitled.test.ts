@@ -1,11 +1,11 @@
 /** Code that a user tries out: in an untitled document, or as an acquire without a release. */
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { TextDocumentEdit, type WorkspaceEdit } from 'vscode-languageserver/node';
-import { AnnotateRequest, OpenLocksRequest } from '../../extension/src/protocol/messages.js';
-import { LanguageServer } from './support/language-server.js';
-import type { OpenDocument } from './support/open-document.js';
-import { createProject, wrongLock } from './support/project.js';
-import { FINISH, LONE_ACQUIRE, REDIS, START } from './support/samples.js';
+import { AnnotateRequest, OpenLocksRequest } from '../../extension/src/protocol/messages.ts';
+import { LanguageServer } from './support/language-server.ts';
+import type { OpenDocument } from './support/open-document.ts';
+import { createProject, wrongLock } from './support/project.ts';
+import { FINISH, LONE_ACQUIRE, REDIS, START } from './support/samples.ts';
 
 const project = createProject();
 project.write('finish.js', FINISH);

@@ -1,12 +1,12 @@
 /** Findings do not vanish without a word. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ScanRequest } from '../../extension/src/protocol/messages.js';
-import { until } from '../support/until.js';
-import { LanguageServer } from './support/language-server.js';
-import { createProject, wrongLock } from './support/project.js';
-import { MUTEX, mutexCaller, REDIS } from './support/samples.js';
-import { createWorkspace, shareServer } from './support/workspace.js';
+import { ScanRequest } from '../../extension/src/protocol/messages.ts';
+import { until } from '../support/until.ts';
+import { LanguageServer } from './support/language-server.ts';
+import { createProject, wrongLock } from './support/project.ts';
+import { MUTEX, mutexCaller, REDIS } from './support/samples.ts';
+import { createWorkspace, shareServer } from './support/workspace.ts';
 
 const server = await shareServer({ isExtension: true });
 

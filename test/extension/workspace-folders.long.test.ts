@@ -6,11 +6,11 @@ import {
   ScanRequest,
   ScanUpdateNotification,
   type ScanUpdate,
-} from '../../extension/src/protocol/messages.js';
-import { LanguageServer } from './support/language-server.js';
-import { FINISH, MUTEX, mutexCaller, REDIS, START } from './support/samples.js';
-import { createProject } from './support/project.js';
-import { createWorkspace } from './support/workspace.js';
+} from '../../extension/src/protocol/messages.ts';
+import { LanguageServer } from './support/language-server.ts';
+import { FINISH, MUTEX, mutexCaller, REDIS, START } from './support/samples.ts';
+import { createProject } from './support/project.ts';
+import { createWorkspace } from './support/workspace.ts';
 
 const RESTOCK = `${REDIS}export async function restock(work) {
   if (!(await redis.set('restock:lock', 'running', 'EX', 60, 'NX'))) return;

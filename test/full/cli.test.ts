@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { commands, installs } from './commands.js';
-import { install, pack, packageNameOf, root, writeProject } from './support.js';
+import { commands, installs } from './commands.ts';
+import { install, pack, packageNameOf, root, writeProject } from './support.ts';
 
 const ADDRESS = 'redis://127.0.0.1:6379';
 

@@ -1,9 +1,9 @@
 /** The commands that the pages show. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listMarkdownFiles } from '../runtime/pages/page.js';
-import { readMarkdown } from '../support/markdown.js';
-import { root } from './support.js';
+import { listMarkdownFiles } from '../runtime/pages/page.ts';
+import { readMarkdown } from '../support/markdown.ts';
+import { root } from './support.ts';
 
 export interface Shown {
   command: string;

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { WRONG } from '../support/wrong-go.js';
-import { install, pack, run } from './support.js';
+import { WRONG } from '../support/wrong-go.ts';
+import { install, pack, run } from './support.ts';
 
 test('check reports the findings of a Go project, and writes nothing into it', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockproof-go-project-'));

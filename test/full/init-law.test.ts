@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { project } from '../runtime/cli/project.js';
-import { INIT, install, root, run, writeProject } from './support.js';
+import { project } from '../runtime/cli/project.ts';
+import { INIT, install, root, run, writeProject } from './support.ts';
 
 const LOCK = `import { Redis } from 'ioredis';
 

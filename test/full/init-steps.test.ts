@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { project } from '../runtime/cli/project.js';
-import { INSTALL, installFakePnpm } from '../support/fake-pnpm.js';
-import { INIT, root } from './support.js';
+import { project } from '../runtime/cli/project.ts';
+import { INSTALL, installFakePnpm } from '../support/fake-pnpm.ts';
+import { INIT, root } from './support.ts';
 
 test.each([
   ['install', 'kill -TERM $SCRIPT; exec sleep 600', ['package.json', 'pnpm-workspace.yaml']],

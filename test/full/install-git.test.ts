@@ -3,9 +3,9 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { createService, expectRepairInProduction, npx } from '../runtime/cli/installed-service.js';
-import { WRONG } from '../runtime/cli/project.js';
-import { install, root, run } from './support.js';
+import { createService, expectRepairInProduction, npx } from '../runtime/cli/installed-service.ts';
+import { WRONG } from '../runtime/cli/project.ts';
+import { install, root, run } from './support.ts';
 
 const SLOW = { timeout: 900_000 };
 

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { readMarkdown } from '../support/markdown.js';
-import { install, pack, packageNameOf, root, run, writeProject } from './support.js';
+import { readMarkdown } from '../support/markdown.ts';
+import { install, pack, packageNameOf, root, run, writeProject } from './support.ts';
 
 const readme = readFileSync(join(root, 'eslint-plugin/README.md'), 'utf8');
 const { fences } = readMarkdown('eslint-plugin/README.md', readme);

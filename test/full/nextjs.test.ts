@@ -4,9 +4,9 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startSurroundings, type Surroundings } from '../examples/frameworks/surroundings.js';
-import { until } from '../support/until.js';
-import { install, pack, root, run, writeProject } from './support.js';
+import { startSurroundings, type Surroundings } from '../examples/frameworks/surroundings.ts';
+import { until } from '../support/until.ts';
+import { install, pack, root, run, writeProject } from './support.ts';
 
 const LAYOUT = 'export default ({ children }) => <html><body>{children}</body></html>;\n';
 

@@ -3,9 +3,9 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { install, pack, writeProject } from './support.js';
-import { LanguageServer } from '../extension/support/language-server.js';
-import { wrongLock } from '../extension/support/project.js';
+import { install, pack, writeProject } from './support.ts';
+import { LanguageServer } from '../extension/support/language-server.ts';
+import { wrongLock } from '../extension/support/project.ts';
 
 it('lints and tells the story after an install from npm', async () => {
   const folder = mkdtempSync(join(realpathSync(tmpdir()), 'lockproof-server-'));

@@ -3,12 +3,12 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileS
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.js';
-import { ADD_RUNTIME } from '../../extension/src/protocol/names.js';
-import { LanguageServer } from '../extension/support/language-server.js';
-import { MUTEX, mutexCaller, REDIS } from '../extension/support/samples.js';
-import { ownRedis } from '../support/redis.js';
-import { INIT, install, pack, root as lockproofClone, run, writeProject } from './support.js';
+import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.ts';
+import { ADD_RUNTIME } from '../../extension/src/protocol/names.ts';
+import { LanguageServer } from '../extension/support/language-server.ts';
+import { MUTEX, mutexCaller, REDIS } from '../extension/support/samples.ts';
+import { ownRedis } from '../support/redis.ts';
+import { INIT, install, pack, root as lockproofClone, run, writeProject } from './support.ts';
 
 const LOCK = `${REDIS}export async function ship(id, work) {
   if (!(await redis.set(\`ship:lock:\${id}\`, 'locked', 'PX', 8000, 'NX'))) return;

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findTool } from '../../scripts/tools/find-tool.js';
-import { install, pack, root, run, writeProject } from './support.js';
+import { findTool } from '../../scripts/tools/find-tool.ts';
+import { install, pack, root, run, writeProject } from './support.ts';
 
 let folder: string;
 const tarballs: Record<string, string> = {};

@@ -5,8 +5,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { clones, ofRepository } from './commands.js';
-import { root, run, writeProject } from './support.js';
+import { clones, ofRepository } from './commands.ts';
+import { root, run, writeProject } from './support.ts';
 
 /** These run with every change. */
 const continuous = readFileSync(join(root, '.ci/run'), 'utf8').split('\n');

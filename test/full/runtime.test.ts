@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { install, pack, run, writeProject } from './support.js';
+import { install, pack, run, writeProject } from './support.ts';
 
 let folder: string;
 let tarball: string;

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 export const run = promisify(execFile);
 export const root = join(import.meta.dirname, '../..');
 
-export { packTarball as pack } from '../../scripts/package/tarball.js';
+export { packTarball as pack } from '../../scripts/package/tarball.ts';
 
 /** The package behind an argument of a documented install: `./vendor/lockproof-1.2.3.tgz` is `lockproof`. */
 export const packageNameOf = (argument: string): string =>

@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { recordRuns } from '../support/run-recorder.js';
+import { recordRuns } from '../support/run-recorder.ts';
 
 /** What needs the registry, or more time than a change should wait for. */
 export default defineConfig({

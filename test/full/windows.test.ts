@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requireTools } from '../../scripts/setup/tools.mjs';
-import { WRONG } from '../runtime/cli/project.js';
-import { install, pack, run, writeProject } from './support.js';
+import { WRONG } from '../runtime/cli/project.ts';
+import { install, pack, run, writeProject } from './support.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lockproof-windows-'));
 const cwd = join(folder, '我的 shop');

@@ -1,8 +1,8 @@
 /** A lock with a hash tag has neighbours such as `<lock>:queue` and `<lock>:fence`, which the application may own. */
 import { createLocks } from 'lockproof';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const { redis, connect } = await ownRedis();
 const LOCK = 'depot:{7}';

@@ -11,7 +11,7 @@ import {
   type RedisClient,
 } from 'lockproof';
 import { describe, expect, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
+import { ownRedis } from '../support/redis.ts';
 
 const { server, redis } = await ownRedis();
 

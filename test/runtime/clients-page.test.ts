@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { clientKinds } from '../support/clients.js';
-import { servers, startTopology } from '../support/topologies.js';
+import { clientKinds } from '../support/clients.ts';
+import { servers, startTopology } from '../support/topologies.ts';
 
 const libraries = [...new Set(clientKinds.map(({ library }) => library))];
 const topologies = Object.keys(startTopology);

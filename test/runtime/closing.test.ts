@@ -5,8 +5,8 @@ import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
 import { InMemoryRedis, startFaultProxy } from 'lockproof/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const { server, redis } = await ownRedis();
 

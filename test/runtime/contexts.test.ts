@@ -8,9 +8,9 @@ import { Redis } from 'ioredis';
 import { createLocks, type LockLease } from 'lockproof';
 import { channelOf, type LockEvent } from 'lockproof/events';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { sleepProof } from '../../runtime/src/clock.js';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { sleepProof } from '../../runtime/src/clock.ts';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const { server, redis } = await ownRedis();
 

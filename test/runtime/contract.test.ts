@@ -16,17 +16,17 @@ import { hashToken } from 'lockproof/events';
 import type { Redis } from 'ioredis';
 import { InMemoryRedis } from 'lockproof/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { clientKinds, nameOf, type ClientKind, type Connected } from '../support/clients.js';
-import { somebodyOn, type Somebody } from '../support/other-client.js';
+import { clientKinds, nameOf, type ClientKind, type Connected } from '../support/clients.ts';
+import { somebodyOn, type Somebody } from '../support/other-client.ts';
 import {
   servers,
   startTopology,
   type ServerName,
   type Topology,
   type TopologyName,
-} from '../support/topologies.js';
-import { until } from '../support/until.js';
-import { renameKeys } from '../support/wrappers.js';
+} from '../support/topologies.ts';
+import { until } from '../support/until.ts';
+import { renameKeys } from '../support/wrappers.ts';
 
 interface Subject extends Pick<ClientKind, 'keyPrefix' | 'hangsWhenClosed'> {
   name: string;

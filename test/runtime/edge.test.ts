@@ -2,8 +2,8 @@
 import { EdgeVM } from '@edge-runtime/vm';
 import { build } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { startUpstashFront } from '../support/upstash-front.js';
+import { ownRedis } from '../support/redis.ts';
+import { startUpstashFront } from '../support/upstash-front.ts';
 
 const { server } = await ownRedis();
 

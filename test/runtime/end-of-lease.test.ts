@@ -1,8 +1,8 @@
 /** A lease ends in many ways. Each aborts its work, including work that is not awaited. */
 import { createLocks, LeaseLostError, releaseLease, type LockLease } from 'lockproof';
 import { describe, expect, test } from 'vitest';
-import { hear } from '../support/hear.js';
-import { ownRedis } from '../support/redis.js';
+import { hear } from '../support/hear.ts';
+import { ownRedis } from '../support/redis.ts';
 
 const { redis } = await ownRedis();
 const locks = createLocks(redis, { ttlMs: 10_000 });

@@ -2,7 +2,7 @@
 import { createLocks } from 'lockproof';
 import { InMemoryRedis, VirtualClock } from 'lockproof/testing';
 import { expect, test, vi } from 'vitest';
-import { withTimeout } from '../../runtime/src/timeout.js';
+import { withTimeout } from '../../runtime/src/timeout.ts';
 
 async function inEndedRequest(clock: VirtualClock, request: () => unknown): Promise<void> {
   const timers = vi.spyOn(clock, 'startTimer').mockReturnValue({ stop: () => undefined });

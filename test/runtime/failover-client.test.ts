@@ -10,8 +10,8 @@ import {
 } from 'lockproof';
 import * as redis6 from 'redis';
 import { expect, onTestFinished, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { SENTINEL_GROUP, startTopology, type TopologyName } from '../support/topologies.js';
+import { ownRedis } from '../support/redis.ts';
+import { SENTINEL_GROUP, startTopology, type TopologyName } from '../support/topologies.ts';
 
 const [east, west] = await Promise.all([ownRedis(), ownRedis()]);
 const keyPrefix = 'shop:';

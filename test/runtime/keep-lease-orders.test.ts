@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { keepLease, releaseLease, trackLease, type LockLease } from 'lockproof';
 import { InMemoryRedis } from 'lockproof/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hear } from '../support/hear.js';
+import { hear } from '../support/hear.ts';
 
 const TTL_MS = 30_000;
 const KEYS = ['a', 'b', 'c', 'd'];

@@ -15,9 +15,9 @@ import {
 import { InMemoryRedis, VirtualClock } from 'lockproof/testing';
 import { createClient } from 'redis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { hear } from '../support/hear.js';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { hear } from '../support/hear.ts';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const { redis, server } = await ownRedis();
 

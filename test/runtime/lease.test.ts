@@ -8,7 +8,7 @@ import { acquireLease, LeaseLostError, releaseLease, withLock } from 'lockproof'
 import { hashToken, LOST_CHANNEL } from 'lockproof/events';
 import { drawTimeline, lateReleaseTimeline, fromSection, runTimeline } from 'lockproof/testing';
 import { describe, expect, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
+import { ownRedis } from '../support/redis.ts';
 
 const { server, redis } = await ownRedis();
 

@@ -4,7 +4,7 @@ import { format, inspect } from 'node:util';
 import { LeaseLostError, releaseLease, withLock } from 'lockproof';
 import { InMemoryRedis } from 'lockproof/testing';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { collectWarnings } from '../support/warnings.js';
+import { collectWarnings } from '../support/warnings.ts';
 
 const store = new InMemoryRedis();
 let now = 0;

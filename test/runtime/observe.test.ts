@@ -8,7 +8,7 @@ import { createClient as createClient5, createClientPool } from 'redis-5';
 import { createClient as createClient4 } from 'redis-4';
 import { createClient as createClient6 } from 'redis';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { until } from '../support/until.js';
+import { until } from '../support/until.ts';
 
 /** A lease that a test waits for, and one that never ends within a test. */
 const SHORT_MS = 20;

@@ -2,8 +2,8 @@
 import { createLocks } from 'lockproof';
 import { hashToken } from 'lockproof/events';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const { redis } = await ownRedis();
 const scheduler = createLocks(redis, { ttlMs: 3_000, fence: true });

@@ -4,11 +4,11 @@ import { inspect } from 'node:util';
 import { releaseLease, renewLease, tryAcquireLease, type RedisClient, type StoredToken } from 'lockproof';
 import { answerLockScripts } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { clientKinds, nameOf, type Connected } from '../support/clients.js';
-import { useFaultyRedis } from '../support/faulty-redis.js';
-import { hear } from '../support/hear.js';
-import { startTopology, type Topology, type TopologyName } from '../support/topologies.js';
-import { until } from '../support/until.js';
+import { clientKinds, nameOf, type Connected } from '../support/clients.ts';
+import { useFaultyRedis } from '../support/faulty-redis.ts';
+import { hear } from '../support/hear.ts';
+import { startTopology, type Topology, type TopologyName } from '../support/topologies.ts';
+import { until } from '../support/until.ts';
 
 /** The command that every client spells alike. */
 interface Commands {

@@ -7,8 +7,8 @@ import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { inChinese, isChinese, readPages, root, shapeOf, type Page } from './pages/page.js';
-import { typeErrors } from './pages/types.js';
+import { inChinese, isChinese, readPages, root, shapeOf, type Page } from './pages/page.ts';
+import { typeErrors } from './pages/types.ts';
 
 const pages = readPages();
 const fileOf = (file: string): Page => {

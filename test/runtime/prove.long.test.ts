@@ -13,7 +13,7 @@ import {
   type ProofReport,
 } from 'lockproof/testing';
 import { describe, expect, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
+import { ownRedis } from '../support/redis.ts';
 
 /** Waited for by standing still, which stops all that runs in this process: such a test runs alone. */
 const TTL_MS = 1_500;

@@ -1,8 +1,8 @@
 /** The documented rules of Redis proxies, applied in front of a real server. */
 import { createLocks, renewLease } from 'lockproof';
 import { expect, test, vi } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const { redis, connect } = await ownRedis();
 const ttlMs = 60_000;

@@ -17,9 +17,9 @@ import {
   type RedisServer,
 } from 'lockproof/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { ADAPTER, type ClientAdapter } from '../../runtime/src/clients/adapter.js';
-import { patientQuorum } from '../support/quorum.js';
-import { until } from '../support/until.js';
+import { ADAPTER, type ClientAdapter } from '../../runtime/src/clients/adapter.ts';
+import { patientQuorum } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 interface Node {
   server: RedisServer;

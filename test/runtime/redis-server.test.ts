@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { startRedisServer } from '../../runtime/src/testing/redis-server.js';
+import { startRedisServer } from '../../runtime/src/testing/redis-server.ts';
 
 /** On its first run, this lets a rival server take the port, and starts only after the rival has answered and been asked again. */
 const LOSES_ITS_PORT = `#!/bin/sh

@@ -1,7 +1,7 @@
 import { createLocks, releaseLease, withLock, type LockLease, type Locks } from 'lockproof';
 import { InMemoryRedis } from 'lockproof/testing';
 import { beforeEach, expect, test } from 'vitest';
-import { hear } from '../support/hear.js';
+import { hear } from '../support/hear.ts';
 
 const REENTRANT = { ttlMs: 1_000, reentrant: true };
 let store: InMemoryRedis;

@@ -3,8 +3,8 @@ import { Redis } from 'ioredis';
 import { createLocks, releaseLease, renewLease, type AcquireOptions } from 'lockproof';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
 
 const { redis } = await ownRedis();
 const TTL: AcquireOptions = { ttlMs: 60_000 };

@@ -6,11 +6,11 @@ import * as lockproof from 'lockproof';
 import * as events from 'lockproof/events';
 import ts from 'typescript';
 import { afterAll, describe, expect, test } from 'vitest';
-import { readMarkdown } from '../support/markdown.js';
-import { ownRedis } from '../support/redis.js';
-import { listReleasedFiles, readReleasedFile, RELEASES } from '../support/released-runtime.js';
-import { root, type Block } from './pages/page.js';
-import { typeErrors } from './pages/types.js';
+import { readMarkdown } from '../support/markdown.ts';
+import { ownRedis } from '../support/redis.ts';
+import { listReleasedFiles, readReleasedFile, RELEASES } from '../support/released-runtime.ts';
+import { root, type Block } from './pages/page.ts';
+import { typeErrors } from './pages/types.ts';
 
 const { redis, connect } = await ownRedis();
 const commits = Object.values(RELEASES);

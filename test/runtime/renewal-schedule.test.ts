@@ -3,8 +3,8 @@ import { acquireLease } from 'lockproof';
 import { InMemoryRedis, VirtualClock } from 'lockproof/testing';
 import { createClient } from 'redis';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ADAPTER, type ClientAdapter } from '../../runtime/src/clients/adapter.js';
-import { ownRedis } from '../support/redis.js';
+import { ADAPTER, type ClientAdapter } from '../../runtime/src/clients/adapter.ts';
+import { ownRedis } from '../support/redis.ts';
 
 const { server } = await ownRedis();
 

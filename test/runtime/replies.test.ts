@@ -3,9 +3,9 @@ import { Redis } from 'ioredis';
 import { createLocks, releaseLease, renewLease, type SingleClient } from 'lockproof';
 import { createClient } from 'redis';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
-import { forwardEverything } from '../support/wrappers.js';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
+import { forwardEverything } from '../support/wrappers.ts';
 
 const { server, redis, connect } = await ownRedis();
 const TTL = { ttlMs: 600_000 };

@@ -6,9 +6,9 @@ import { createLocks } from 'lockproof';
 import { startRedisServer } from 'lockproof/testing';
 import { createClient } from 'redis';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { ownRedis } from '../support/redis.js';
-import { servers, type ServerName } from '../support/topologies.js';
-import { until } from '../support/until.js';
+import { ownRedis } from '../support/redis.ts';
+import { servers, type ServerName } from '../support/topologies.ts';
+import { until } from '../support/until.ts';
 
 const { server, redis } = await ownRedis();
 

@@ -3,9 +3,9 @@ import { format, inspect } from 'node:util';
 import { acquireLease, createLocks, releaseLease, withLock, type LockError } from 'lockproof';
 import { OnceInProgressError } from 'lockproof/sql';
 import { expect, onTestFinished, test } from 'vitest';
-import { hear } from '../support/hear.js';
-import { ownRedis } from '../support/redis.js';
-import { collectWarnings } from '../support/warnings.js';
+import { hear } from '../support/hear.ts';
+import { ownRedis } from '../support/redis.ts';
+import { collectWarnings } from '../support/warnings.ts';
 
 const { redis, connect } = await ownRedis();
 const TTL = { ttlMs: 60_000 };

@@ -2,7 +2,7 @@
 import { createLocks } from 'lockproof';
 import { InMemoryRedis, VirtualClock } from 'lockproof/testing';
 import { expect, test, vi } from 'vitest';
-import { ADAPTER, type ClientAdapter } from '../../runtime/src/clients/adapter.js';
+import { ADAPTER, type ClientAdapter } from '../../runtime/src/clients/adapter.ts';
 
 test.each(['waits', 'times out'])(
   'a frozen member whose client %s gets few commands, and rejoins without orphans',

@@ -1,7 +1,7 @@
 import { VirtualClock } from 'lockproof/testing';
 import { expect, test } from 'vitest';
-import { systemClock } from '../../runtime/src/clock.js';
-import { withTimeout } from '../../runtime/src/timeout.js';
+import { systemClock } from '../../runtime/src/clock.ts';
+import { withTimeout } from '../../runtime/src/timeout.ts';
 
 test('each timeout fires on time, whichever command came first', async () => {
   const clock = new VirtualClock();

@@ -2,9 +2,9 @@
 import { acquireLease, releaseLease, renewLease, tryAcquireLease } from 'lockproof';
 import { InMemoryRedis } from 'lockproof/testing';
 import { describe, expect, test, vi } from 'vitest';
-import { hear } from '../support/hear.js';
-import { ownRedis } from '../support/redis.js';
-import { collectWarnings } from '../support/warnings.js';
+import { hear } from '../support/hear.ts';
+import { ownRedis } from '../support/redis.ts';
+import { collectWarnings } from '../support/warnings.ts';
 
 const { redis, connect } = await ownRedis();
 const ttlMs = 60_000;

@@ -6,10 +6,10 @@ import { startFaultProxy } from 'lockproof/testing';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { patientQuorum } from '../support/quorum.js';
-import { ownRedis } from '../support/redis.js';
-import { until } from '../support/until.js';
-import { startUpstashFront } from '../support/upstash-front.js';
+import { patientQuorum } from '../support/quorum.ts';
+import { ownRedis } from '../support/redis.ts';
+import { until } from '../support/until.ts';
+import { startUpstashFront } from '../support/upstash-front.ts';
 
 const [{ server, redis, connect }, ...others] = await Promise.all([ownRedis(), ownRedis(), ownRedis()]);
 const TTL = { ttlMs: 600_000 };

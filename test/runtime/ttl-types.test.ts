@@ -1,7 +1,7 @@
 /** A call that cannot have a TTL always throws, so it does not compile. Every call that may have one does. */
 import { expect, test } from 'vitest';
-import type { Block } from './pages/page.js';
-import { typeErrors } from './pages/types.js';
+import type { Block } from './pages/page.ts';
+import { typeErrors } from './pages/types.ts';
 
 const GIVEN = `
 import { acquireLease, createLocks, tryAcquireLease, withLock } from 'lockproof';

@@ -8,9 +8,9 @@ import { createLocks } from 'lockproof';
 import { startRedisServer } from 'lockproof/testing';
 import { afterAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { freePort } from '../../runtime/src/testing/redis-server.js';
+import { freePort } from '../../runtime/src/testing/redis-server.ts';
 import { requireTools } from '../../scripts/setup/tools.mjs';
-import { lockproof } from './cli/lockproof.js';
+import { lockproof } from './cli/lockproof.ts';
 
 requireTools({ commands: ['nutcracker'], apt: ['nutcracker'], brew: ['twemproxy'] });
 

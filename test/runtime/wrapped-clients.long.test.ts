@@ -15,9 +15,9 @@ import { InMemoryRedis } from 'lockproof/testing';
 import { createClient } from 'redis';
 import { createCluster } from 'redis-4';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { clientKinds, nameOf, type Connected } from '../support/clients.js';
-import { startTopology, type Topology, type TopologyName } from '../support/topologies.js';
-import { wrappers } from '../support/wrappers.js';
+import { clientKinds, nameOf, type Connected } from '../support/clients.ts';
+import { startTopology, type Topology, type TopologyName } from '../support/topologies.ts';
+import { wrappers } from '../support/wrappers.ts';
 
 const TTL = { ttlMs: 60_000 };
 

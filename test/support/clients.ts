@@ -8,9 +8,9 @@ import type { RedisClient } from 'lockproof';
 import * as redis5 from 'redis-5';
 import * as redis4 from 'redis-4';
 import * as redis6 from 'redis';
-import { BunShaped } from './bun-shaped.js';
-import { SENTINEL_GROUP, type TopologyName } from './topologies.js';
-import { startUpstashFront } from './upstash-front.js';
+import { BunShaped } from './bun-shaped.ts';
+import { SENTINEL_GROUP, type TopologyName } from './topologies.ts';
+import { startUpstashFront } from './upstash-front.ts';
 
 export interface Connected {
   client: RedisClient;

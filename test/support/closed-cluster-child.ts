@@ -1,7 +1,7 @@
 /** Uses closed node-redis clusters behind each wrapper, and prints the error codes. A failure blocks this process. */
 import { acquireLease, releaseLease, type RedisClient } from 'lockproof';
-import { clientKinds, nameOf } from './clients.js';
-import { wrappers } from './wrappers.js';
+import { clientKinds, nameOf } from './clients.ts';
+import { wrappers } from './wrappers.ts';
 
 const [url = ''] = process.argv.slice(2);
 const TTL = { ttlMs: 60_000 };

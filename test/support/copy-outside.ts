@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symli
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll } from 'vitest';
-import { installRuntime } from './installed-runtime.js';
+import { installRuntime } from './installed-runtime.ts';
 
 const PACKAGES = join(import.meta.dirname, '../../node_modules');
 

@@ -1,7 +1,7 @@
 /** One question to the clients of a topology, and their answers by name: a difference then names who differs. */
 import { acquireLease, type LockLease, type RedisClient } from 'lockproof';
-import { clientKinds, nameOf, type ClientKind, type Connected } from './clients.js';
-import type { Topology, TopologyName } from './topologies.js';
+import { clientKinds, nameOf, type ClientKind, type Connected } from './clients.ts';
+import type { Topology, TopologyName } from './topologies.ts';
 
 export interface EveryClient {
   kinds: readonly ClientKind[];

@@ -1,8 +1,8 @@
 /** A shell script in place of pnpm, for the tests of `npm run init`. */
 import { chmodSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { version } from '../../runtime/src/cli/installation.js';
-import { project } from '../runtime/cli/project.js';
+import { version } from '../../runtime/src/cli/installation.ts';
+import { project } from '../runtime/cli/project.ts';
 
 /** Leaves behind what pnpm's install does. */
 export const INSTALL = `mkdir -p node_modules/lockproof; echo '"${version}"' >node_modules/lockproof/package.json; echo lockproof >pnpm-lock.yaml`;

@@ -4,7 +4,7 @@ import { Redis, type RedisOptions } from 'ioredis';
 import { tryAcquireLease } from 'lockproof';
 import { startFaultProxy, startRedisServer, type FaultProxy, type RedisServer } from 'lockproof/testing';
 import { afterAll, afterEach, beforeAll } from 'vitest';
-import { hear } from './hear.js';
+import { hear } from './hear.ts';
 
 export interface FaultyRedis {
   server: RedisServer;

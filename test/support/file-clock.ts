@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from './until.js';
+import { until } from './until.ts';
 
 /**
  * Waits until a write gets a later file time than all writes so far. A file system's clock ticks every few milliseconds, or only once

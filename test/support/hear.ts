@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { channelOf, type LockEvent } from 'lockproof/events';
 import { onTestFinished } from 'vitest';
-import { requireOwnProcess } from './own-process.js';
+import { requireOwnProcess } from './own-process.ts';
 
 /** The events of a type that are published from now until the end of the test. */
 export function hear<T extends LockEvent['type']>(type: T): readonly Extract<LockEvent, { type: T }>[] {

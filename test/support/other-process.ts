@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { join } from 'node:path';
 import type { AcquireOptions } from 'lockproof';
 import { afterEach } from 'vitest';
-import type { TopologyName } from './topologies.js';
+import type { TopologyName } from './topologies.ts';
 
 export interface OtherProcess {
   /** Rejects with the code of the error. */

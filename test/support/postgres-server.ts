@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { requirePostgres } from '../../scripts/setup/tools.mjs';
-import { until } from './until.js';
+import { until } from './until.ts';
 
 export interface PostgresServer {
   /** What a Pool or Client of pg takes to connect. */

@@ -2,8 +2,8 @@
 import type { Redis } from 'ioredis';
 import type { RedisClient } from 'lockproof';
 import { VirtualClock } from 'lockproof/testing';
-import { ADAPTER } from '../../runtime/src/clients/adapter.js';
-import { adapterOf } from '../../runtime/src/clients/index.js';
+import { ADAPTER } from '../../runtime/src/clients/adapter.ts';
+import { adapterOf } from '../../runtime/src/clients/index.ts';
 
 /**
  * If the first replies disagree, a vote waits 50 ms for the others, which a busy machine does not ensure. On a clock that stands

@@ -1,5 +1,5 @@
 /** Seeded samples of large sets of cases. `FULL=1` or `SHARE=1` takes all cases, and `SEED=2` takes others. */
-import { draw } from '../../scripts/quality/draw.js';
+import { draw } from '../../scripts/quality/draw.ts';
 
 const { SHARE, FULL } = process.env;
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Cluster, Redis } from 'ioredis';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { requireServer } from '../../scripts/setup/servers.mjs';
-import { until } from './until.js';
+import { until } from './until.ts';
 
 /** The servers that the runtime is tested on, by the names of their releases. */
 export const servers = {

@@ -1,5 +1,5 @@
 import { onTestFinished, vi } from 'vitest';
-import { requireOwnProcess } from './own-process.js';
+import { requireOwnProcess } from './own-process.ts';
 
 /** Collects process warnings until the end of the test. */
 export function collectWarnings(): readonly string[] {

@@ -2,14 +2,14 @@
  * A function that makes its own token, acquires and releases is closed: what it does to its lock is the same for every caller. Faults
  * are injected where it runs as an entry, and not again below each caller.
  */
-import { callStack, entryCallOf } from '../explore/call-stack.js';
-import { findSectionCall } from '../explore/called-sections.js';
-import { initialValue } from '../explore/commands.js';
-import type { Activation } from '../interpreter/scope.js';
-import { isMadeIn, leavesOf } from '../interpreter/values.js';
-import { commandsOn, type KeyOnPath } from '../lock/key-on-path.js';
-import type { Command } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
+import { callStack, entryCallOf } from '../explore/call-stack.ts';
+import { findSectionCall } from '../explore/called-sections.ts';
+import { initialValue } from '../explore/commands.ts';
+import type { Activation } from '../interpreter/scope.ts';
+import { isMadeIn, leavesOf } from '../interpreter/values.ts';
+import { commandsOn, type KeyOnPath } from '../lock/key-on-path.ts';
+import type { Command } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
 
 /** Maps each key that a caller takes through a closed function to the key of that function's own run with the same commands. */
 export function findOwnRuns<Key extends KeyOnPath>(keys: readonly Key[]): Map<Key, Key> {

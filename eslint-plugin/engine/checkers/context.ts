@@ -1,15 +1,15 @@
 /** What a checker receives, and what it may report. */
-import type { ReplyComparison } from '../explore/reply-flow.js';
-import type { Trace } from '../explore/trace.js';
-import type { Value } from '../interpreter/values.js';
-import type { Caveat } from '../knowledge/basis.js';
-import type { ComparedValues, Defect, DefectDetails } from '../knowledge/defects.js';
-import type { Fact } from '../knowledge/facts.js';
-import type { Lifetime } from '../knowledge/lifetimes.js';
-import type { ContendedRun } from '../lock/contended-run.js';
-import type { KeyOnPath } from '../lock/key-on-path.js';
-import type { Command, Effect } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
+import type { ReplyComparison } from '../explore/reply-flow.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { Value } from '../interpreter/values.ts';
+import type { Caveat } from '../knowledge/basis.ts';
+import type { ComparedValues, Defect, DefectDetails } from '../knowledge/defects.ts';
+import type { Fact } from '../knowledge/facts.ts';
+import type { Lifetime } from '../knowledge/lifetimes.ts';
+import type { ContendedRun } from '../lock/contended-run.ts';
+import type { KeyOnPath } from '../lock/key-on-path.ts';
+import type { Command, Effect } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
 
 export interface KeyContext extends KeyOnPath {
   readonly lifetime: Lifetime;

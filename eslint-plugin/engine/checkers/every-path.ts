@@ -2,33 +2,33 @@
  * Checks whether a lock protects its work. Each checker is a condition on the order of one trace's events. The work differs
  * between the callers of a wrapper, so these checkers see every path, not one per lock.
  */
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../classify/index.js';
-import { isOtherWriteOfScript } from '../classify/script-writes.js';
-import { localSite } from '../explore/sites.js';
-import { keyOnPath } from '../lock/key-on-path.js';
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { sharedPattern } from '../models/redis/keys.js';
-import type { KeyState } from '../models/redis/server.js';
-import type { KeyContext } from './context.js';
-import { checkMissingTtl } from './ends/missing-ttl.js';
-import { checkRefusedTtl } from './ends/refused-ttl.js';
-import { checkTimestampTtl } from './ends/timestamp-ttl.js';
-import { checkTtlUnit } from './ends/ttl-unit.js';
-import { checkPrivateKey } from './excludes/private-key.js';
-import { checkPurge } from './excludes/purge.js';
-import { checkUnawaitedWork } from './excludes/unawaited-work.js';
-import { checkAbandonedWait } from './exits/abandoned-wait.js';
-import { checkProcessExits } from './exits/lock-leak.js';
-import { checkNeverReleased } from './exits/never-released.js';
-import { checkLockOrder } from './protection/lock-order.js';
-import { checkLongWait } from './protection/long-wait.js';
-import { checkNestedAcquire } from './protection/nested-acquire.js';
-import { checkReleaseBeforeCommit } from './protection/release-before-commit.js';
-import { checkStaleRead } from './protection/stale-read.js';
-import { checkFloatingRelease } from './releases/floating-release.js';
-import { exploreErrorHandlers } from './section/failing-work.js';
-import { openSection } from './section/section.js';
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
+import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../classify/index.ts';
+import { isOtherWriteOfScript } from '../classify/script-writes.ts';
+import { localSite } from '../explore/sites.ts';
+import { keyOnPath } from '../lock/key-on-path.ts';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
+import { sharedPattern } from '../models/redis/keys.ts';
+import type { KeyState } from '../models/redis/server.ts';
+import type { KeyContext } from './context.ts';
+import { checkMissingTtl } from './ends/missing-ttl.ts';
+import { checkRefusedTtl } from './ends/refused-ttl.ts';
+import { checkTimestampTtl } from './ends/timestamp-ttl.ts';
+import { checkTtlUnit } from './ends/ttl-unit.ts';
+import { checkPrivateKey } from './excludes/private-key.ts';
+import { checkPurge } from './excludes/purge.ts';
+import { checkUnawaitedWork } from './excludes/unawaited-work.ts';
+import { checkAbandonedWait } from './exits/abandoned-wait.ts';
+import { checkProcessExits } from './exits/lock-leak.ts';
+import { checkNeverReleased } from './exits/never-released.ts';
+import { checkLockOrder } from './protection/lock-order.ts';
+import { checkLongWait } from './protection/long-wait.ts';
+import { checkNestedAcquire } from './protection/nested-acquire.ts';
+import { checkReleaseBeforeCommit } from './protection/release-before-commit.ts';
+import { checkStaleRead } from './protection/stale-read.ts';
+import { checkFloatingRelease } from './releases/floating-release.ts';
+import { exploreErrorHandlers } from './section/failing-work.ts';
+import { openSection } from './section/section.ts';
 
 const FOR_ANY_LOCK = [checkPrivateKey, checkReleaseBeforeCommit, checkStaleRead, checkUnawaitedWork];
 

@@ -1,19 +1,19 @@
-export type { DefectDetails } from '../knowledge/defects.js';
-export { findTtlArguments } from './ends/ttl-arguments.js';
-export { SHORTEST_TTL_MS } from './ends/ttl-unit.js';
-export { callStack } from '../explore/call-stack.js';
-export { isBookkeepingName, operationOfMethod, operationOfSql } from '../knowledge/orms.js';
-export { isNamedWrite, isResponseName, mayWrite } from '../knowledge/writes.js';
+export type { DefectDetails } from '../knowledge/defects.ts';
+export { findTtlArguments } from './ends/ttl-arguments.ts';
+export { SHORTEST_TTL_MS } from './ends/ttl-unit.ts';
+export { callStack } from '../explore/call-stack.ts';
+export { isBookkeepingName, operationOfMethod, operationOfSql } from '../knowledge/orms.ts';
+export { isNamedWrite, isResponseName, mayWrite } from '../knowledge/writes.ts';
 export {
   findOwnersAcquire,
   findRenewingCall,
   traceWork,
   type HeldKey,
   type TracedWork,
-} from './section/traced-work.js';
-export { runSecondRequest } from './spares-successor/two-requests/second-request.js';
-export { isStartedSideBySide } from './spares-successor/two-requests/references.js';
-export { replayWithEqualValue } from './spares-successor/unique-token.js';
+} from './section/traced-work.ts';
+export { runSecondRequest } from './spares-successor/two-requests/second-request.ts';
+export { isStartedSideBySide } from './spares-successor/two-requests/references.ts';
+export { replayWithEqualValue } from './spares-successor/unique-token.ts';
 export {
   hasRandomToken,
   isGivenToken,
@@ -21,7 +21,7 @@ export {
   listTokenArguments,
   listTokenHolders,
   type TokenHolder,
-} from './spares-successor/token-holders.js';
-export { needsRenewalToWrite } from './protection/unrenewed-lease.js';
-export { listUnmatchedReleases } from './result/homes.js';
-export { mayDelete } from './releases/scripts.js';
+} from './spares-successor/token-holders.ts';
+export { needsRenewalToWrite } from './protection/unrenewed-lease.ts';
+export { listUnmatchedReleases } from './result/homes.ts';
+export { mayDelete } from './releases/scripts.ts';

@@ -1,10 +1,10 @@
 /** A command with an option that the model does not know may do anything to its key. It supports neither a pass nor a finding. */
-import { localSite } from '../explore/sites.js';
-import type { Basis } from '../knowledge/basis.js';
-import type { KeyOnPath } from '../lock/key-on-path.js';
-import { listUses } from '../lock/uses.js';
-import type { Effect } from '../models/redis/server.js';
-import type { KeyContext, Report } from './context.js';
+import { localSite } from '../explore/sites.ts';
+import type { Basis } from '../knowledge/basis.ts';
+import type { KeyOnPath } from '../lock/key-on-path.ts';
+import { listUses } from '../lock/uses.ts';
+import type { Effect } from '../models/redis/server.ts';
+import type { KeyContext, Report } from './context.ts';
 
 export function checkUnknownOptions({ baselineTrace, keyState, uses, restOn }: KeyContext): void {
   // The frontends of Go, Java and Python read a client's options themselves.

@@ -1,19 +1,19 @@
 /** Finds keys that a function deletes or renews without having set them, and replays it as their holder. */
-import { callStack, enclosingHandler } from '../explore/call-stack.js';
-import { isDeclaredLock } from '../explore/candidates.js';
-import { comparesToken, creationKind } from '../explore/commands.js';
-import { readsValue } from '../explore/control-dependence.js';
-import { execute } from '../explore/execute.js';
-import { lastCallCaughtBy } from '../explore/failures.js';
-import { branchesToFlip } from '../explore/flips.js';
-import { callerNames, entryNames, selectOwnNames, wordsOf } from '../explore/names.js';
-import { isFromState } from '../explore/pairs.js';
-import { lastSegment, listUnreached } from '../explore/path.js';
-import { flipBranch } from '../explore/plan.js';
-import { scanOf } from '../explore/prescan/scanned-files.js';
-import { blameSite, localSite } from '../explore/sites.js';
-import type { Trace } from '../explore/trace.js';
-import type { Value } from '../interpreter/values.js';
+import { callStack, enclosingHandler } from '../explore/call-stack.ts';
+import { isDeclaredLock } from '../explore/candidates.ts';
+import { comparesToken, creationKind } from '../explore/commands.ts';
+import { readsValue } from '../explore/control-dependence.ts';
+import { execute } from '../explore/execute.ts';
+import { lastCallCaughtBy } from '../explore/failures.ts';
+import { branchesToFlip } from '../explore/flips.ts';
+import { callerNames, entryNames, selectOwnNames, wordsOf } from '../explore/names.ts';
+import { isFromState } from '../explore/pairs.ts';
+import { lastSegment, listUnreached } from '../explore/path.ts';
+import { flipBranch } from '../explore/plan.ts';
+import { scanOf } from '../explore/prescan/scanned-files.ts';
+import { blameSite, localSite } from '../explore/sites.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { Value } from '../interpreter/values.ts';
 import {
   hasLockWord,
   isLockKeyName,
@@ -21,17 +21,17 @@ import {
   isReleaseName,
   isRenewName,
   isUnlockName,
-} from '../knowledge/vocabulary.js';
-import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.js';
-import { commandsWith, hasEffect, listKeyUses } from '../lock/uses.js';
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { patternOf, sharedPattern } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { nodesWithin, type Node } from '../syntax.js';
-import { isHold, isOwnerCheck } from './holds.js';
-import { listLaterRequests } from './later-requests.js';
-import { isLoneRelease, mayStartRelease } from './lone-release.js';
-import { isSetByLockFunction } from './names.js';
+} from '../knowledge/vocabulary.ts';
+import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.ts';
+import { commandsWith, hasEffect, listKeyUses } from '../lock/uses.ts';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
+import { patternOf, sharedPattern } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { nodesWithin, type Node } from '../syntax.ts';
+import { isHold, isOwnerCheck } from './holds.ts';
+import { listLaterRequests } from './later-requests.ts';
+import { isLoneRelease, mayStartRelease } from './lone-release.ts';
+import { isSetByLockFunction } from './names.ts';
 
 const MAX_FLIPS = 4;
 

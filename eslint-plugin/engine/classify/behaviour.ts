@@ -1,18 +1,18 @@
 /** Behavioural evidence: what a request does with a key, and what it does when the key is already held. */
-import { callStack } from '../explore/call-stack.js';
-import { comparesToken, meetsKey, readsKey } from '../explore/commands.js';
-import { guardsCommand, readsValue } from '../explore/control-dependence.js';
-import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, hasFresh } from '../interpreter/values.js';
-import { damageToCompetitor } from '../lock/competitor.js';
-import { eventIds, runContended, type ContendedRun } from '../lock/contended-run.js';
-import { listAcquisitions, replayExpiry, type KeyOnPath } from '../lock/key-on-path.js';
-import { storesFlag } from '../lock/stored-value.js';
-import { commandsWith, hasEffect, type KeyUse } from '../lock/uses.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import type { Facts } from './facts.js';
+import { callStack } from '../explore/call-stack.ts';
+import { comparesToken, meetsKey, readsKey } from '../explore/commands.ts';
+import { guardsCommand, readsValue } from '../explore/control-dependence.ts';
+import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { derivesFrom, hasFresh } from '../interpreter/values.ts';
+import { damageToCompetitor } from '../lock/competitor.ts';
+import { eventIds, runContended, type ContendedRun } from '../lock/contended-run.ts';
+import { listAcquisitions, replayExpiry, type KeyOnPath } from '../lock/key-on-path.ts';
+import { storesFlag } from '../lock/stored-value.ts';
+import { commandsWith, hasEffect, type KeyUse } from '../lock/uses.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import type { Facts } from './facts.ts';
 
 /** True if the command comes from a further call that was refused this key, as when a loop starts one for each message. */
 export function isOfRefusedCall(command: Command, held: KeyState, { commands }: Trace): boolean {

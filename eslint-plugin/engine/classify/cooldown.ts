@@ -1,17 +1,17 @@
 /** Recognises a cooldown that borrows a lock helper: `if (!(await locks.lock(`ping:${id}`, 60))) return`, and no release. */
-import { callStack } from '../explore/call-stack.js';
-import { namesKey } from '../explore/commands.js';
-import { scanOf } from '../explore/prescan/scanned-files.js';
-import type { Activation } from '../interpreter/scope.js';
-import { leavesOf } from '../interpreter/values.js';
-import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
-import { msOfTtl } from '../models/redis/commands.js';
-import { isSpecificPattern, isSuffixOf, sharedPattern } from '../models/redis/keys.js';
-import type { KeyState } from '../models/redis/server.js';
-import { functionName, nodesWithin } from '../syntax.js';
-import { noticesContention } from './behaviour.js';
-import type { Facts } from './facts.js';
-import { isKeyPassedOn } from './look-alikes.js';
+import { callStack } from '../explore/call-stack.ts';
+import { namesKey } from '../explore/commands.ts';
+import { scanOf } from '../explore/prescan/scanned-files.ts';
+import type { Activation } from '../interpreter/scope.ts';
+import { leavesOf } from '../interpreter/values.ts';
+import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.ts';
+import { msOfTtl } from '../models/redis/commands.ts';
+import { isSpecificPattern, isSuffixOf, sharedPattern } from '../models/redis/keys.ts';
+import type { KeyState } from '../models/redis/server.ts';
+import { functionName, nodesWithin } from '../syntax.ts';
+import { noticesContention } from './behaviour.ts';
+import type { Facts } from './facts.ts';
+import { isKeyPassedOn } from './look-alikes.ts';
 
 /** True if the key is spelt by a caller of the function that sets it. That function's name says nothing about this key. */
 export const isSetThroughHelper = (keyState: KeyState): boolean =>

@@ -1,9 +1,9 @@
 /** Decides whether a command is meant to remove a lock whoever holds it. Such a command needs no owner check. */
-import { comparesToken, creationKind, scansKeys, shareKey } from '../explore/commands.js';
-import { guardsCommand } from '../explore/control-dependence.js';
-import { callerNames } from '../explore/names.js';
-import { isAfterScan, stepIndexOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
+import { comparesToken, creationKind, scansKeys, shareKey } from '../explore/commands.ts';
+import { guardsCommand } from '../explore/control-dependence.ts';
+import { callerNames } from '../explore/names.ts';
+import { isAfterScan, stepIndexOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
 import {
   isBreakName,
   isBulkReleaseName,
@@ -16,18 +16,18 @@ import {
   isTakeoverName,
   namesLockKey,
   withoutWordsOf,
-} from '../knowledge/vocabulary.js';
-import { isForcedOnRequest } from '../lock/competitor.js';
-import { listAcquisitions, type KeyOnPath } from '../lock/key-on-path.js';
-import { sweepsKeys } from '../lock/sweeps.js';
-import { commandsWith, hasEffect, listUses, triesToRelease } from '../lock/uses.js';
-import { patternOf } from '../models/redis/keys.js';
-import type { Command } from '../models/redis/server.js';
-import { contains } from '../syntax.js';
-import { hasCall, isOfRefusedCall } from './behaviour.js';
-import type { Facts } from './facts.js';
-import { releaserName } from './names.js';
-import { isOperatorScript } from './operator-script.js';
+} from '../knowledge/vocabulary.ts';
+import { isForcedOnRequest } from '../lock/competitor.ts';
+import { listAcquisitions, type KeyOnPath } from '../lock/key-on-path.ts';
+import { sweepsKeys } from '../lock/sweeps.ts';
+import { commandsWith, hasEffect, listUses, triesToRelease } from '../lock/uses.ts';
+import { patternOf } from '../models/redis/keys.ts';
+import type { Command } from '../models/redis/server.ts';
+import { contains } from '../syntax.ts';
+import { hasCall, isOfRefusedCall } from './behaviour.ts';
+import type { Facts } from './facts.ts';
+import { releaserName } from './names.ts';
+import { isOperatorScript } from './operator-script.ts';
 
 /** @param traces the file's other paths, which show how the lock is normally released */
 export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {

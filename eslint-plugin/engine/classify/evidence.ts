@@ -1,5 +1,5 @@
 /** The classifier's result, and the wording of its reasons. */
-import type { Node } from '../syntax.js';
+import type { Node } from '../syntax.ts';
 
 /** `recommended` reports confirmed locks and `strict` adds likely ones. Undecided keys are listed, but not checked. */
 export type Confidence = 'confirmed' | 'likely' | 'undecided';

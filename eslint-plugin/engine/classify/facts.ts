@@ -1,14 +1,14 @@
 /** The observations that the evidence table is written in. Those that need a replay are computed on first use. */
-import { mayBeLock } from '../explore/candidates.js';
-import { creationKind, readsKey } from '../explore/commands.js';
-import { replyComparisonOf } from '../explore/reply-flow.js';
-import { isSameRequest } from '../explore/trace-queries.js';
-import { runContended, type ContendedRun } from '../lock/contended-run.js';
-import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.js';
-import { hasEffect, type KeyUse } from '../lock/uses.js';
-import type { EffectKind } from '../models/redis/server.js';
-import { comparesOwner } from './behaviour.js';
-import { collectNames, type NameFacts } from './names.js';
+import { mayBeLock } from '../explore/candidates.ts';
+import { creationKind, readsKey } from '../explore/commands.ts';
+import { replyComparisonOf } from '../explore/reply-flow.ts';
+import { isSameRequest } from '../explore/trace-queries.ts';
+import { runContended, type ContendedRun } from '../lock/contended-run.ts';
+import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.ts';
+import { hasEffect, type KeyUse } from '../lock/uses.ts';
+import type { EffectKind } from '../models/redis/server.ts';
+import { comparesOwner } from './behaviour.ts';
+import { collectNames, type NameFacts } from './names.ts';
 
 export interface Facts extends KeyOnPath {
   /** The commands that delete or renew the key. */

@@ -1,20 +1,20 @@
 /** Recognises a hold, as on a seat: one request stores its owner, and a later one compares that and deletes the key. It needs no lock word. */
-import { argumentNode } from '../explore/arguments.js';
-import { creationKind } from '../explore/commands.js';
-import { wordsOf } from '../explore/names.js';
-import { roleOf } from '../explore/roles.js';
-import { isArgument } from '../interpreter/approximations.js';
-import { derivesFrom, leavesOf, unwrapTemplate, type Value } from '../interpreter/values.js';
-import { isMarkerWord, isPartyName, isSecretName } from '../knowledge/vocabulary.js';
-import type { KeyOnPath } from '../lock/key-on-path.js';
-import { isRecord } from '../lock/stored-value.js';
-import { isCompareAndDelete } from '../lock/uses.js';
-import { isSpecificPattern } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { lastName } from '../syntax.js';
-import { hasGuardedMutation, rejectsCompetitor } from './behaviour.js';
-import type { Facts } from './facts.js';
-import { findIdleScript, findKey, guessesKey, listLaterRequests } from './later-requests.js';
+import { argumentNode } from '../explore/arguments.ts';
+import { creationKind } from '../explore/commands.ts';
+import { wordsOf } from '../explore/names.ts';
+import { roleOf } from '../explore/roles.ts';
+import { isArgument } from '../interpreter/approximations.ts';
+import { derivesFrom, leavesOf, unwrapTemplate, type Value } from '../interpreter/values.ts';
+import { isMarkerWord, isPartyName, isSecretName } from '../knowledge/vocabulary.ts';
+import type { KeyOnPath } from '../lock/key-on-path.ts';
+import { isRecord } from '../lock/stored-value.ts';
+import { isCompareAndDelete } from '../lock/uses.ts';
+import { isSpecificPattern } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { lastName } from '../syntax.ts';
+import { hasGuardedMutation, rejectsCompetitor } from './behaviour.ts';
+import type { Facts } from './facts.ts';
+import { findIdleScript, findKey, guessesKey, listLaterRequests } from './later-requests.ts';
 
 /** The stored value, or the fields of a JSON record apart from the key's own parts. One of them may be the owner. */
 function listParts({ key, value }: KeyState): Value[] {

@@ -1,13 +1,13 @@
 /** The compound conditions of the evidence table, each named after the idiom that it recognises. */
-import { entryOf } from '../explore/call-stack.js';
-import { mayBeLock, mayStandForAcquire, readsReply, storesCallResult } from '../explore/candidates.js';
-import { comparesToken, initialValue } from '../explore/commands.js';
-import { readsValue } from '../explore/control-dependence.js';
-import { callerNames } from '../explore/names.js';
-import { listUnreached } from '../explore/path.js';
-import { scanOf } from '../explore/prescan/scanned-files.js';
-import { passesToCall } from '../explore/trace-queries.js';
-import { isParameter } from '../interpreter/values.js';
+import { entryOf } from '../explore/call-stack.ts';
+import { mayBeLock, mayStandForAcquire, readsReply, storesCallResult } from '../explore/candidates.ts';
+import { comparesToken, initialValue } from '../explore/commands.ts';
+import { readsValue } from '../explore/control-dependence.ts';
+import { callerNames } from '../explore/names.ts';
+import { listUnreached } from '../explore/path.ts';
+import { scanOf } from '../explore/prescan/scanned-files.ts';
+import { passesToCall } from '../explore/trace-queries.ts';
+import { isParameter } from '../interpreter/values.ts';
 import {
   hasLockSegment,
   hasLockWord,
@@ -15,19 +15,19 @@ import {
   isMarkerWord,
   isRenewName,
   namesLockKey,
-} from '../knowledge/vocabulary.js';
+} from '../knowledge/vocabulary.ts';
 import {
   containsFreshRandom,
   storesFlag,
   storesHeartbeat,
   storesOwner,
   storesUnreadToken,
-} from '../lock/stored-value.js';
-import { tracesWithKey } from '../lock/trace-index.js';
-import { hasEffect, isCompareAndDelete } from '../lock/uses.js';
-import { msOfTtl } from '../models/redis/commands.js';
-import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
-import { isInFinally } from '../syntax.js';
+} from '../lock/stored-value.ts';
+import { tracesWithKey } from '../lock/trace-index.ts';
+import { hasEffect, isCompareAndDelete } from '../lock/uses.ts';
+import { msOfTtl } from '../models/redis/commands.ts';
+import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.ts';
+import { isInFinally } from '../syntax.ts';
 import {
   backsOff,
   hasCall,
@@ -37,24 +37,24 @@ import {
   isRefusalInvisible,
   isRespectedElsewhere,
   noticesContention,
-} from './behaviour.js';
-import { isPauseMarker, isSetThroughHelper } from './cooldown.js';
-import { hasOnlyDeliberateDeletes } from './deliberate-release.js';
-import type { Facts } from './facts.js';
+} from './behaviour.ts';
+import { isPauseMarker, isSetThroughHelper } from './cooldown.ts';
+import { hasOnlyDeliberateDeletes } from './deliberate-release.ts';
+import type { Facts } from './facts.ts';
 import {
   cachesAnswer,
   isDocument,
   isKeyPassedOn,
   isReplacedAtEnd,
   isReplacedByResult,
-} from './look-alikes.js';
-import { hasLockingCaller, isReadAsLock, isSetByLockFunction, releaserName } from './names.js';
+} from './look-alikes.ts';
+import { hasLockingCaller, isReadAsLock, isSetByLockFunction, releaserName } from './names.ts';
 import {
   isDeletedInFinally,
   isDeletedOnlyInCatch,
   isKeptAfterWork,
   isReleasedAfterWork,
-} from './success-path.js';
+} from './success-path.ts';
 
 /** One request stores a fresh token with NX and later compares it. */
 export const isOwnedByRequest = (facts: Facts): boolean =>

@@ -1,29 +1,29 @@
 /** Finds the keys on the explored paths and classifies each with the evidence table. */
-import { entryOf, hasSameCalls } from '../explore/call-stack.js';
-import { deletesOnlyOtherKeys } from '../lock/cache-deletes.js';
-import { annotationOf, matchesSetting } from '../explore/candidates.js';
-import { comparesToken, creationKind } from '../explore/commands.js';
-import { lastCallCaughtBy } from '../explore/failures.js';
-import type { Paths } from '../explore/index.js';
-import { callerNames, isPassThrough } from '../explore/names.js';
-import { withLockBudget } from '../explore/path.js';
-import { scanOf } from '../explore/prescan/scanned-files.js';
-import { blameSite, localSite } from '../explore/sites.js';
-import type { AnalysisContext, Trace } from '../explore/trace.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
-import { isAnyKeyOfWrapper } from '../lock/key.js';
-import { commandsOn, keyOnPath, mutationsOf, type KeyOnPath } from '../lock/key-on-path.js';
-import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
-import type { Command, Effect, KeyState } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
-import { fileWithPattern, findPreheldKeys, selectInCallers } from './acquired-elsewhere.js';
-import { isDeliberateRelease } from './deliberate-release.js';
-import type { Classification } from './evidence.js';
-import { collectFacts } from './facts.js';
-import { isHold } from './holds.js';
-import { isOtherWriteOfScript } from './script-writes.js';
-import { classify } from './table.js';
-import { isUnacquiredData } from './unacquired.js';
+import { entryOf, hasSameCalls } from '../explore/call-stack.ts';
+import { deletesOnlyOtherKeys } from '../lock/cache-deletes.ts';
+import { annotationOf, matchesSetting } from '../explore/candidates.ts';
+import { comparesToken, creationKind } from '../explore/commands.ts';
+import { lastCallCaughtBy } from '../explore/failures.ts';
+import type { Paths } from '../explore/index.ts';
+import { callerNames, isPassThrough } from '../explore/names.ts';
+import { withLockBudget } from '../explore/path.ts';
+import { scanOf } from '../explore/prescan/scanned-files.ts';
+import { blameSite, localSite } from '../explore/sites.ts';
+import type { AnalysisContext, Trace } from '../explore/trace.ts';
+import { hasLockWord } from '../knowledge/vocabulary.ts';
+import { isAnyKeyOfWrapper } from '../lock/key.ts';
+import { commandsOn, keyOnPath, mutationsOf, type KeyOnPath } from '../lock/key-on-path.ts';
+import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.ts';
+import type { Command, Effect, KeyState } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
+import { fileWithPattern, findPreheldKeys, selectInCallers } from './acquired-elsewhere.ts';
+import { isDeliberateRelease } from './deliberate-release.ts';
+import type { Classification } from './evidence.ts';
+import { collectFacts } from './facts.ts';
+import { isHold } from './holds.ts';
+import { isOtherWriteOfScript } from './script-writes.ts';
+import { classify } from './table.ts';
+import { isUnacquiredData } from './unacquired.ts';
 
 export interface ClassifiedKey extends KeyOnPath, Classification {}
 

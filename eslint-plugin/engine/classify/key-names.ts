@@ -1,7 +1,7 @@
 /** Describes a command so that it can be matched with commands in other files. */
-import { callerNames, wordsOf } from '../explore/names.js';
-import { patternOf, sharedPattern } from '../models/redis/keys.js';
-import type { Command } from '../models/redis/server.js';
+import { callerNames, wordsOf } from '../explore/names.ts';
+import { patternOf, sharedPattern } from '../models/redis/keys.ts';
+import type { Command } from '../models/redis/server.ts';
 
 export interface KeyNames {
   /** Equal for the same key in every file, with `*` for variable parts; null if the key has no literal part. */

@@ -1,21 +1,21 @@
 /** Finds the requests that come to a key after the one that has acquired it, and runs each as the key's owner. */
-import { callStack, enclosingHandler, entryCallOf, isSharedTask } from '../explore/call-stack.js';
-import { execute } from '../explore/execute.js';
-import { callerNames } from '../explore/names.js';
-import { flipBranch } from '../explore/plan.js';
-import { scanOf } from '../explore/prescan/scanned-files.js';
-import { isSettled, readComparison, stepIndexOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { identifiersIn } from '../interpreter/facts.js';
-import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
-import { isCancellationName, isReleaseName, isStopName } from '../knowledge/vocabulary.js';
-import { isSameKey } from '../lock/key.js';
-import { tracesWithKey } from '../lock/trace-index.js';
-import { listKeyUses, type KeyUse } from '../lock/uses.js';
-import { analyzeScript } from '../lua/standalone/analyze.js';
-import { modelMayMatch, patternOf } from '../models/redis/keys.js';
-import type { Command, Effect, KeyState, PreheldKey } from '../models/redis/server.js';
-import { nodesWithin } from '../syntax.js';
+import { callStack, enclosingHandler, entryCallOf, isSharedTask } from '../explore/call-stack.ts';
+import { execute } from '../explore/execute.ts';
+import { callerNames } from '../explore/names.ts';
+import { flipBranch } from '../explore/plan.ts';
+import { scanOf } from '../explore/prescan/scanned-files.ts';
+import { isSettled, readComparison, stepIndexOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { identifiersIn } from '../interpreter/facts.ts';
+import { derivesFrom, leavesOf, type Value } from '../interpreter/values.ts';
+import { isCancellationName, isReleaseName, isStopName } from '../knowledge/vocabulary.ts';
+import { isSameKey } from '../lock/key.ts';
+import { tracesWithKey } from '../lock/trace-index.ts';
+import { listKeyUses, type KeyUse } from '../lock/uses.ts';
+import { analyzeScript } from '../lua/standalone/analyze.ts';
+import { modelMayMatch, patternOf } from '../models/redis/keys.ts';
+import type { Command, Effect, KeyState, PreheldKey } from '../models/redis/server.ts';
+import { nodesWithin } from '../syntax.ts';
 
 export interface LaterRequest {
   /** The run in which the key is still the owner's. */

@@ -4,13 +4,13 @@
  *     redis.set('order:lock:7', '1', 'PX', 8000, 'NX')       a lock
  *     redis.set('order:seen:7', '1', 'PX', 8000, 'NX')       a marker
  */
-import { argumentNode } from '../explore/arguments.js';
-import { callStack } from '../explore/call-stack.js';
-import { namesKey } from '../explore/commands.js';
-import { isCalledLockKey, wordsOf } from '../explore/names.js';
-import { blameSite } from '../explore/sites.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { isParameter } from '../interpreter/values.js';
+import { argumentNode } from '../explore/arguments.ts';
+import { callStack } from '../explore/call-stack.ts';
+import { namesKey } from '../explore/commands.ts';
+import { isCalledLockKey, wordsOf } from '../explore/names.ts';
+import { blameSite } from '../explore/sites.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { isParameter } from '../interpreter/values.ts';
 import {
   hasLockWord,
   isLockedState,
@@ -18,14 +18,14 @@ import {
   isMarkerWord,
   isPartyName,
   LOCK_API_NAMES,
-} from '../knowledge/vocabulary.js';
-import { valueDefectOf } from '../lock/token-sources.js';
-import { sharedPattern } from '../models/redis/keys.js';
-import { ancestorsOf, contains, isFunction, lastName, type FunctionNode, type Node } from '../syntax.js';
-import { noticesContention } from './behaviour.js';
-import { staysForMinutes } from './cooldown.js';
-import type { Facts } from './facts.js';
-import { findNamedFunction, hasLockPart, listNamesOf } from './names.js';
+} from '../knowledge/vocabulary.ts';
+import { valueDefectOf } from '../lock/token-sources.ts';
+import { sharedPattern } from '../models/redis/keys.ts';
+import { ancestorsOf, contains, isFunction, lastName, type FunctionNode, type Node } from '../syntax.ts';
+import { noticesContention } from './behaviour.ts';
+import { staysForMinutes } from './cooldown.ts';
+import type { Facts } from './facts.ts';
+import { findNamedFunction, hasLockPart, listNamesOf } from './names.ts';
 
 /** True for a SET NX of a fixed or a business value that is named as a lock, and not as a marker. */
 export function isNamedLoneLock(facts: Facts): boolean {

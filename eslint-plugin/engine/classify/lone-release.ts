@@ -5,16 +5,16 @@
  *     if ((await redis.get(lockKey)) === token) await redis.del(lockKey);       a release
  *     if ((await redis.get(key)) === code) await redis.del(key);                a one-time code
  */
-import { comparesToken, creationKind } from '../explore/commands.js';
-import { dependsOnReply, guardsCommand, readsValue } from '../explore/control-dependence.js';
-import { isCalledLockKey, wordsOf } from '../explore/names.js';
-import { typeNameIn } from '../explore/prescan/type-names.js';
-import { settledResult } from '../explore/reply-flow.js';
-import { roleOf } from '../explore/roles.js';
-import { blameSite } from '../explore/sites.js';
-import type { Trace } from '../explore/trace.js';
-import { identifiersIn } from '../interpreter/facts.js';
-import { isNullish, type Value } from '../interpreter/values.js';
+import { comparesToken, creationKind } from '../explore/commands.ts';
+import { dependsOnReply, guardsCommand, readsValue } from '../explore/control-dependence.ts';
+import { isCalledLockKey, wordsOf } from '../explore/names.ts';
+import { typeNameIn } from '../explore/prescan/type-names.ts';
+import { settledResult } from '../explore/reply-flow.ts';
+import { roleOf } from '../explore/roles.ts';
+import { blameSite } from '../explore/sites.ts';
+import type { Trace } from '../explore/trace.ts';
+import { identifiersIn } from '../interpreter/facts.ts';
+import { isNullish, type Value } from '../interpreter/values.ts';
 import {
   hasLockWord,
   isLockedState,
@@ -22,13 +22,13 @@ import {
   isOwnerName,
   isPartyName,
   LOCK_API_NAMES,
-} from '../knowledge/vocabulary.js';
-import type { KeyOnPath } from '../lock/key-on-path.js';
-import { commandsWith, hasEffect, isCompareAndDelete, listUses } from '../lock/uses.js';
-import { analyzeScript } from '../lua/standalone/analyze.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { contains, functionName, isResultDiscarded, type FunctionNode } from '../syntax.js';
-import { findNamedFunction, hasLockPart, listNamesOf } from './names.js';
+} from '../knowledge/vocabulary.ts';
+import type { KeyOnPath } from '../lock/key-on-path.ts';
+import { commandsWith, hasEffect, isCompareAndDelete, listUses } from '../lock/uses.ts';
+import { analyzeScript } from '../lua/standalone/analyze.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { contains, functionName, isResultDiscarded, type FunctionNode } from '../syntax.ts';
+import { findNamedFunction, hasLockPart, listNamesOf } from './names.ts';
 
 type HeldKey = Pick<KeyOnPath, 'baselineTrace' | 'keyState' | 'uses'>;
 

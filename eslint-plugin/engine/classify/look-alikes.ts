@@ -1,12 +1,12 @@
 /** Evidence against a lock: caches, counters, records and codes are set and deleted with the same commands. */
-import { callStack } from '../explore/call-stack.js';
-import { isToken, readsReply } from '../explore/candidates.js';
-import { comparesToken, creationKind, initialValue, readsKey, valueArgument } from '../explore/commands.js';
-import { guardsCommand, readsValue } from '../explore/control-dependence.js';
-import { callerNames, isCalledLockKey, wordsOf } from '../explore/names.js';
-import { lastSegment } from '../explore/path.js';
-import { flipBranch } from '../explore/plan.js';
-import { settledResult } from '../explore/reply-flow.js';
+import { callStack } from '../explore/call-stack.ts';
+import { isToken, readsReply } from '../explore/candidates.ts';
+import { comparesToken, creationKind, initialValue, readsKey, valueArgument } from '../explore/commands.ts';
+import { guardsCommand, readsValue } from '../explore/control-dependence.ts';
+import { callerNames, isCalledLockKey, wordsOf } from '../explore/names.ts';
+import { lastSegment } from '../explore/path.ts';
+import { flipBranch } from '../explore/plan.ts';
+import { settledResult } from '../explore/reply-flow.ts';
 import {
   commandsOfStep,
   listTestsOf,
@@ -14,24 +14,24 @@ import {
   readBeforeAcquire,
   stepIndexOf,
   stepOf,
-} from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, isClock, leavesOf, type Value } from '../interpreter/values.js';
-import { hasLockWord, isLockedState, isSendName, isTimeName, isTokenName } from '../knowledge/vocabulary.js';
-import { listGuardedCalls } from '../lock/contended-run.js';
-import { isOneValue } from '../lock/key.js';
-import { replayExpiry } from '../lock/key-on-path.js';
-import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from '../lock/stored-value.js';
-import { tracesWithKey } from '../lock/trace-index.js';
-import { commandsWith, listKeyUses, type KeyUse } from '../lock/uses.js';
-import { isImmediate } from '../models/redis/commands.js';
-import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { isResultDiscarded, lastName, type Node } from '../syntax.js';
-import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
-import type { Facts } from './facts.js';
-import { hasLockingCaller } from './names.js';
+} from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { derivesFrom, isClock, leavesOf, type Value } from '../interpreter/values.ts';
+import { hasLockWord, isLockedState, isSendName, isTimeName, isTokenName } from '../knowledge/vocabulary.ts';
+import { listGuardedCalls } from '../lock/contended-run.ts';
+import { isOneValue } from '../lock/key.ts';
+import { replayExpiry } from '../lock/key-on-path.ts';
+import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from '../lock/stored-value.ts';
+import { tracesWithKey } from '../lock/trace-index.ts';
+import { commandsWith, listKeyUses, type KeyUse } from '../lock/uses.ts';
+import { isImmediate } from '../models/redis/commands.ts';
+import { isSpecificPattern, patternOf } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { isResultDiscarded, lastName, type Node } from '../syntax.ts';
+import { hasCall, pollsKey, releasesWithToken } from './behaviour.ts';
+import type { Facts } from './facts.ts';
+import { hasLockingCaller } from './names.ts';
 
 /** True if the stored value is read back and passed to other code, like a price or a ticket. */
 export function isValueUsed({ baselineTrace, uses, keyState }: Facts): boolean {

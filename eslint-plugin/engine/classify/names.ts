@@ -1,10 +1,10 @@
 /** Name heuristics: what the key and the functions on its call stacks are called. */
-import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from '../explore/names.js';
-import { localSite } from '../explore/sites.js';
-import { readBeforeAcquire } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { leavesOf, type Value } from '../interpreter/values.js';
-import { canonicalName } from '../knowledge/command-aliases.js';
+import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from '../explore/names.ts';
+import { localSite } from '../explore/sites.ts';
+import { readBeforeAcquire } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { leavesOf, type Value } from '../interpreter/values.ts';
+import { canonicalName } from '../knowledge/command-aliases.ts';
 import {
   hasLockWord,
   isAcquireName,
@@ -20,11 +20,11 @@ import {
   isRenewName,
   isStartAndEnd,
   namesLockKey,
-} from '../knowledge/vocabulary.js';
-import type { KeyOnPath } from '../lock/key-on-path.js';
-import type { KeyUse } from '../lock/uses.js';
-import { sharedPattern } from '../models/redis/keys.js';
-import type { KeyState } from '../models/redis/server.js';
+} from '../knowledge/vocabulary.ts';
+import type { KeyOnPath } from '../lock/key-on-path.ts';
+import type { KeyUse } from '../lock/uses.ts';
+import { sharedPattern } from '../models/redis/keys.ts';
+import type { KeyState } from '../models/redis/server.ts';
 import {
   ancestorsOf,
   consumerOf,
@@ -34,7 +34,7 @@ import {
   lastName,
   type FunctionNode,
   type Node,
-} from '../syntax.js';
+} from '../syntax.ts';
 
 export interface NameFacts {
   /** A lock word occurs in the key, the value or a function. */

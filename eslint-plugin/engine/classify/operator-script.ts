@@ -1,9 +1,9 @@
 /** Recognises a program that an operator runs to clear stuck locks. It holds none, so it has no token to compare. */
-import { entryCallOf } from '../explore/call-stack.js';
-import type { Trace } from '../explore/trace.js';
-import { identifiersIn } from '../interpreter/facts.js';
-import type { Command } from '../models/redis/server.js';
-import { functionName, isInFinally, someOwnNode, type Node, type Program } from '../syntax.js';
+import { entryCallOf } from '../explore/call-stack.ts';
+import type { Trace } from '../explore/trace.ts';
+import { identifiersIn } from '../interpreter/facts.ts';
+import type { Command } from '../models/redis/server.ts';
+import { functionName, isInFinally, someOwnNode, type Node, type Program } from '../syntax.ts';
 
 /** The file acquires nothing, and is in `scripts/`, reads its command line, or deletes the key as soon as it is run. */
 export function isOperatorScript(command: Command, { context }: Trace, traces: readonly Trace[]): boolean {

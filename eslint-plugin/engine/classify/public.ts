@@ -1,5 +1,5 @@
 /** The classifier's part of the engine's interface. */
-export { isDeliberateRelease } from './deliberate-release.js';
-export { EVIDENCE_TEXTS, type Confidence, type Evidence, type EvidenceName } from './evidence.js';
-export { isHold, isOwnerCheck } from './holds.js';
-export { registersExitHook } from '../interpreter/background.js';
+export { isDeliberateRelease } from './deliberate-release.ts';
+export { EVIDENCE_TEXTS, type Confidence, type Evidence, type EvidenceName } from './evidence.ts';
+export { isHold, isOwnerCheck } from './holds.ts';
+export { registersExitHook } from '../interpreter/background.ts';

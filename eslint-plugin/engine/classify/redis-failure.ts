@@ -1,9 +1,9 @@
 /** Recognises a lock without a release by what it does when Redis fails. */
-import { catchAround } from '../explore/failures.js';
-import { localSite } from '../explore/sites.js';
-import { listGuardedCalls } from '../lock/contended-run.js';
-import type { Facts } from './facts.js';
-import { hasLockingCaller } from './names.js';
+import { catchAround } from '../explore/failures.ts';
+import { localSite } from '../explore/sites.ts';
+import { listGuardedCalls } from '../lock/contended-run.ts';
+import type { Facts } from './facts.ts';
+import { hasLockingCaller } from './names.ts';
 
 /** A named lock that keeps a refused request from the work, but not one whose acquire has failed. No release could mend that. */
 export function worksWhenRedisFails(facts: Facts): boolean {

@@ -1,10 +1,10 @@
 /** Tells a script's acquire from its other writes. */
-import { creationKind, readsKey } from '../explore/commands.js';
-import type { AnalysisContext } from '../explore/trace.js';
-import { runContended } from '../lock/contended-run.js';
-import type { KeyOnPath } from '../lock/key-on-path.js';
-import { once } from '../memoize.js';
-import type { KeyState } from '../models/redis/server.js';
+import { creationKind, readsKey } from '../explore/commands.ts';
+import type { AnalysisContext } from '../explore/trace.ts';
+import { runContended } from '../lock/contended-run.ts';
+import type { KeyOnPath } from '../lock/key-on-path.ts';
+import { once } from '../memoize.ts';
+import type { KeyState } from '../models/redis/server.ts';
 
 export const isOtherWriteOfScript = (key: KeyOnPath): boolean => isWaiterNote(key) || updatesExistingKey(key);
 

@@ -1,10 +1,10 @@
 /** Tells a lock from a key that only picks the request that advances a state, as the probe of a circuit breaker does. */
-import { hasSameCalls } from '../explore/call-stack.js';
-import { readsValue } from '../explore/control-dependence.js';
-import { tracesWithKey } from '../lock/trace-index.js';
-import { patternOf } from '../models/redis/keys.js';
-import type { EffectKind } from '../models/redis/server.js';
-import type { Facts } from './facts.js';
+import { hasSameCalls } from '../explore/call-stack.ts';
+import { readsValue } from '../explore/control-dependence.ts';
+import { tracesWithKey } from '../lock/trace-index.ts';
+import { patternOf } from '../models/redis/keys.ts';
+import type { EffectKind } from '../models/redis/server.ts';
+import type { Facts } from './facts.ts';
 
 /**
  * True for the probe key of a circuit breaker and its like. The acquire follows a read of a state key, and a request that skips the

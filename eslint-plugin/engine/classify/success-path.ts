@@ -1,21 +1,21 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
-import { callStack, commonCall, listSites } from '../explore/call-stack.js';
-import { flipBranch } from '../explore/plan.js';
-import { scanOf } from '../explore/prescan/scanned-files.js';
-import { blameSite } from '../explore/sites.js';
-import { listChoices, type Choice } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { isFailureHandlerName } from '../knowledge/vocabulary.js';
-import { isOfHolder } from '../lock/key-on-path.js';
-import { handlesFailure, listChoicesAfter, testsResultOf } from '../lock/releases.js';
-import { tracesWithKey } from '../lock/trace-index.js';
-import { commandsWith } from '../lock/uses.js';
-import { workUnder } from '../lock/work.js';
-import { msOfTtl } from '../models/redis/commands.js';
-import type { Command } from '../models/redis/server.js';
-import { contains, functionName, isInFinally, nodesWithin, type Node } from '../syntax.js';
-import type { Facts } from './facts.js';
+import { callStack, commonCall, listSites } from '../explore/call-stack.ts';
+import { flipBranch } from '../explore/plan.ts';
+import { scanOf } from '../explore/prescan/scanned-files.ts';
+import { blameSite } from '../explore/sites.ts';
+import { listChoices, type Choice } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { isFailureHandlerName } from '../knowledge/vocabulary.ts';
+import { isOfHolder } from '../lock/key-on-path.ts';
+import { handlesFailure, listChoicesAfter, testsResultOf } from '../lock/releases.ts';
+import { tracesWithKey } from '../lock/trace-index.ts';
+import { commandsWith } from '../lock/uses.ts';
+import { workUnder } from '../lock/work.ts';
+import { msOfTtl } from '../models/redis/commands.ts';
+import type { Command } from '../models/redis/server.ts';
+import { contains, functionName, isInFinally, nodesWithin, type Node } from '../syntax.ts';
+import type { Facts } from './facts.ts';
 
 const endsWithError = ({ stepResults }: Trace): boolean => stepResults.some(({ threw }) => threw);
 

@@ -2,12 +2,12 @@
  * The evidence table, for every language. SET NX also deduplicates, throttles and initialises, so each key is classified before it is
  * checked. The first matching row decides: the user's declarations, then behaviour, then names.
  */
-import { annotationOf, isToken, matchesSetting, mayBeLock } from '../explore/candidates.js';
-import { localSite } from '../explore/sites.js';
-import { containsFreshRandom, storesFlag, storesHeartbeat } from '../lock/stored-value.js';
-import { isCompareAndDelete } from '../lock/uses.js';
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { isAcquiredElsewhere, isUnlockFunction } from './acquired-elsewhere.js';
+import { annotationOf, isToken, matchesSetting, mayBeLock } from '../explore/candidates.ts';
+import { localSite } from '../explore/sites.ts';
+import { containsFreshRandom, storesFlag, storesHeartbeat } from '../lock/stored-value.ts';
+import { isCompareAndDelete } from '../lock/uses.ts';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
+import { isAcquiredElsewhere, isUnlockFunction } from './acquired-elsewhere.ts';
 import {
   backsOff,
   hasGuardedMutation,
@@ -17,12 +17,12 @@ import {
   noticesContention,
   rejectsCompetitor,
   releasesWithToken,
-} from './behaviour.js';
-import { isCooldownThroughHelper } from './cooldown.js';
-import { hasOnlyDeliberateDeletes, isClearedByNonHolder } from './deliberate-release.js';
-import type { Classification, EvidenceName, Verdict } from './evidence.js';
-import type { Facts } from './facts.js';
-import { hasIdleRelease, isHold, isOwnedHold } from './holds.js';
+} from './behaviour.ts';
+import { isCooldownThroughHelper } from './cooldown.ts';
+import { hasOnlyDeliberateDeletes, isClearedByNonHolder } from './deliberate-release.ts';
+import type { Classification, EvidenceName, Verdict } from './evidence.ts';
+import type { Facts } from './facts.ts';
+import { hasIdleRelease, isHold, isOwnedHold } from './holds.ts';
 import {
   guardsWorkWithoutNx,
   hasAnySignOfLock,
@@ -60,8 +60,8 @@ import {
   mayBeReleasedExternally,
   recordsHolder,
   resemblesCriticalSection,
-} from './idioms.js';
-import { isNamedLoneLock } from './lone-acquire.js';
+} from './idioms.ts';
+import { isNamedLoneLock } from './lone-acquire.ts';
 import {
   isCounter,
   isDocument,
@@ -76,10 +76,10 @@ import {
   isValueUsed,
   isWrittenAfterWork,
   isWrittenUnderLock,
-} from './look-alikes.js';
-import { hasLockingCaller, isSetNxWrapper } from './names.js';
-import { worksWhenRedisFails } from './redis-failure.js';
-import { isResetWithState } from './state-claim.js';
+} from './look-alikes.ts';
+import { hasLockingCaller, isSetNxWrapper } from './names.ts';
+import { worksWhenRedisFails } from './redis-failure.ts';
+import { isResetWithState } from './state-claim.ts';
 import {
   hasOnlyFailingPaths,
   isCutShortAfterWork,
@@ -88,7 +88,7 @@ import {
   isDeletedOnlyByFailureHandler,
   isKeptAfterWork,
   isReleasedAfterWork,
-} from './success-path.js';
+} from './success-path.ts';
 
 /** Users see the evidence, which several rows may share. The row's own name is for `explain-lock`. */
 type Ruling = readonly [row: string, verdict: Verdict, evidence: EvidenceName];

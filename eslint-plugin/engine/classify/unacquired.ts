@@ -1,14 +1,14 @@
 /** Evidence against a lock of which only a GET and a DEL are known. */
-import { comparesToken } from '../explore/commands.js';
-import { dependsOnReply, readsValue } from '../explore/control-dependence.js';
-import { isCalledLockKey } from '../explore/names.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
-import { isClock, somePart } from '../interpreter/values.js';
-import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.js';
-import { inputsOf } from '../lock/stored-value.js';
-import { sharedPattern } from '../models/redis/keys.js';
-import { comparesOwner } from './behaviour.js';
-import { collectNames } from './names.js';
+import { comparesToken } from '../explore/commands.ts';
+import { dependsOnReply, readsValue } from '../explore/control-dependence.ts';
+import { isCalledLockKey } from '../explore/names.ts';
+import { hasLockWord } from '../knowledge/vocabulary.ts';
+import { isClock, somePart } from '../interpreter/values.ts';
+import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.ts';
+import { inputsOf } from '../lock/stored-value.ts';
+import { sharedPattern } from '../models/redis/keys.ts';
+import { comparesOwner } from './behaviour.ts';
+import { collectNames } from './names.ts';
 
 /** @param all the file's keys without an acquire. A helper that takes its key as a parameter has the keys of its callers among them. */
 export function isUnacquiredData(key: KeyOnPath, all: readonly KeyOnPath[]): boolean {

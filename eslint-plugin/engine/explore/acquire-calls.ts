@@ -1,7 +1,7 @@
 /** Lists the calls by which a file acquires, for the searches that try to reach them. */
-import { lastName, nodesWithin, type Node } from '../syntax.js';
-import { scanOf } from './prescan/scanned-files.js';
-import type { AnalysisContext } from './trace.js';
+import { lastName, nodesWithin, type Node } from '../syntax.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import type { AnalysisContext } from './trace.ts';
 
 /** The calls that acquire a lock, directly or through a helper of their file. */
 export function listLockingCalls(context: AnalysisContext): Node[] {

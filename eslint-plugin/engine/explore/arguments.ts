@@ -1,11 +1,11 @@
 /** Maps the values in a trace back to the argument expressions that produced them. */
-import { unwrapTemplate, type Value } from '../interpreter/values.js';
-import { commandSpec, TTL_OPTIONS } from '../knowledge/commands.js';
-import { wordOf } from '../models/redis/arguments.js';
-import type { Command } from '../models/redis/server.js';
-import { propertyName, unwrapExpression, type Node } from '../syntax.js';
-import { callStack } from './call-stack.js';
-import { comparesToken } from './commands.js';
+import { unwrapTemplate, type Value } from '../interpreter/values.ts';
+import { commandSpec, TTL_OPTIONS } from '../knowledge/commands.ts';
+import { wordOf } from '../models/redis/arguments.ts';
+import type { Command } from '../models/redis/server.ts';
+import { propertyName, unwrapExpression, type Node } from '../syntax.ts';
+import { callStack } from './call-stack.ts';
+import { comparesToken } from './commands.ts';
 
 export interface CommandArguments {
   readonly key: Node | null;

@@ -1,5 +1,5 @@
 /** Step budgets. They count interpreter steps, not time, so results are the same on every machine. */
-import type { KeyState } from '../models/redis/server.js';
+import type { KeyState } from '../models/redis/server.ts';
 
 export class Budget {
   /** The locks whose budget ran out. */

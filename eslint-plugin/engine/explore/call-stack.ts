@@ -1,10 +1,10 @@
 /** Queries on the calls that are active at a command or an event. */
-import { registersExitHook } from '../interpreter/background.js';
-import { refersTo, routeHandlerOf } from '../interpreter/external-calls.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import type { Activation } from '../interpreter/scope.js';
-import type { Command } from '../models/redis/server.js';
-import { routeOf, type Node } from '../syntax.js';
+import { registersExitHook } from '../interpreter/background.ts';
+import { refersTo, routeHandlerOf } from '../interpreter/external-calls.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import type { Activation } from '../interpreter/scope.ts';
+import type { Command } from '../models/redis/server.ts';
+import { routeOf, type Node } from '../syntax.ts';
 
 export type Located = Pick<Command, 'site' | 'activation'>;
 

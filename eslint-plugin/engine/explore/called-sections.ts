@@ -1,15 +1,15 @@
 /** Finds the locks that a run only passes through: a callee acquires, works and releases, and its caller has no part in that. */
-import type { Activation } from '../interpreter/scope.js';
-import { leavesOf, type Value } from '../interpreter/values.js';
-import { queriesOf, someInput } from '../models/databases/queries.js';
-import { sharedPattern } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { callStack } from './call-stack.js';
-import { actsOn } from './commands.js';
-import { isLockCandidate } from './path.js';
-import { scanOf } from './prescan/scanned-files.js';
-import { listCommandsAfterAcquire } from './trace-queries.js';
-import type { Trace } from './trace.js';
+import type { Activation } from '../interpreter/scope.ts';
+import { leavesOf, type Value } from '../interpreter/values.ts';
+import { queriesOf, someInput } from '../models/databases/queries.ts';
+import { sharedPattern } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { callStack } from './call-stack.ts';
+import { actsOn } from './commands.ts';
+import { isLockCandidate } from './path.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import { listCommandsAfterAcquire } from './trace-queries.ts';
+import type { Trace } from './trace.ts';
 
 /** The innermost call of a critical section that sends every command on a key, its release among them. */
 export function findSectionCall(trace: Trace, keyState: KeyState): Activation | undefined {

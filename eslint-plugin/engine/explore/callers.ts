@@ -1,12 +1,12 @@
 /** Finds the code that uses a function or a variable, in any file, as entries. Names only select that code: a run shows what it does. */
-import { declaredBy } from '../interpreter/definitions.js';
-import type { SourceFile } from '../interpreter/files.js';
-import type { Flow } from '../interpreter/flow.js';
-import { start } from '../interpreter/promises.js';
-import type { Scope } from '../interpreter/scope.js';
-import { executeStatement } from '../interpreter/statements.js';
-import { UNDEFINED } from '../interpreter/values.js';
-import { defineScan } from '../scans.js';
+import { declaredBy } from '../interpreter/definitions.ts';
+import type { SourceFile } from '../interpreter/files.ts';
+import type { Flow } from '../interpreter/flow.ts';
+import { start } from '../interpreter/promises.ts';
+import type { Scope } from '../interpreter/scope.ts';
+import { executeStatement } from '../interpreter/statements.ts';
+import { UNDEFINED } from '../interpreter/values.ts';
+import { defineScan } from '../scans.ts';
 import {
   ancestorsOf,
   childrenOf,
@@ -19,11 +19,11 @@ import {
   type FunctionNode,
   type Node,
   type Statement,
-} from '../syntax.js';
-import { createEntry, findEntries, type Entry } from './entries.js';
-import { startRun } from './execute.js';
-import { lastSegment } from './path.js';
-import type { AnalysisContext } from './trace.js';
+} from '../syntax.ts';
+import { createEntry, findEntries, type Entry } from './entries.ts';
+import { startRun } from './execute.ts';
+import { lastSegment } from './path.ts';
+import type { AnalysisContext } from './trace.ts';
 
 /** A function, variable or field, and the file that declares it. */
 export interface Subject {

@@ -1,16 +1,16 @@
 /** Selects the keys worth exploring: those that the user declares to be locks, and those that are not plainly caches. */
-import { leavesOf, type Value } from '../interpreter/values.js';
-import { hasLockWord, isAcquireName, isLockFunctionName } from '../knowledge/vocabulary.js';
-import { isIgnored } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { consumerOf, isOfType } from '../syntax.js';
-import { creationKind } from './commands.js';
-import { isInGeneralWrapper } from './general-wrappers.js';
-import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from './names.js';
-import { scanOf } from './prescan/scanned-files.js';
-import { blameSite } from './sites.js';
-import { readBeforeAcquire } from './trace-queries.js';
-import type { Trace } from './trace.js';
+import { leavesOf, type Value } from '../interpreter/values.ts';
+import { hasLockWord, isAcquireName, isLockFunctionName } from '../knowledge/vocabulary.ts';
+import { isIgnored } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { consumerOf, isOfType } from '../syntax.ts';
+import { creationKind } from './commands.ts';
+import { isInGeneralWrapper } from './general-wrappers.ts';
+import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from './names.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import { blameSite } from './sites.ts';
+import { readBeforeAcquire } from './trace-queries.ts';
+import type { Trace } from './trace.ts';
 
 /** A plain SET is a cache, unless the key is read first, the reply is used, or a name suggests a lock. */
 export function mayBeLock(baselineTrace: Trace, keyState: KeyState): boolean {

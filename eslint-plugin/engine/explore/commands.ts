@@ -1,9 +1,9 @@
 /** Queries on one executed command. */
-import type { Value } from '../interpreter/values.js';
-import { commandSpec } from '../knowledge/commands.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
-import { readOptions } from '../models/redis/options.js';
-import { causes, type Command, type Effect, type EffectKind, type KeyState } from '../models/redis/server.js';
+import type { Value } from '../interpreter/values.ts';
+import { commandSpec } from '../knowledge/commands.ts';
+import { symbolicKeyOf } from '../models/redis/keys.ts';
+import { readOptions } from '../models/redis/options.ts';
+import { causes, type Command, type Effect, type EffectKind, type KeyState } from '../models/redis/server.ts';
 
 /** A DELEX without IFEQ is a plain delete. */
 export const comparesToken = ({ name, library, args }: Command): boolean =>

@@ -1,8 +1,8 @@
 /** Finds commands that are control dependent on a comparison of a GET's reply. */
-import { derivesFrom, isNullish, leavesOf, type Value } from '../interpreter/values.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
-import { keysWith, type Command } from '../models/redis/server.js';
-import type { Trace } from './trace.js';
+import { derivesFrom, isNullish, leavesOf, type Value } from '../interpreter/values.ts';
+import { symbolicKeyOf } from '../models/redis/keys.ts';
+import { keysWith, type Command } from '../models/redis/server.ts';
+import type { Trace } from './trace.ts';
 
 /** True if the reply can identify the owner, unlike that of TTL or EXISTS. */
 export const readsValue = ({ name }: Command): boolean => /^m?get$/.test(name);

@@ -1,17 +1,17 @@
 /** Finds a file's entry points: its functions, the methods of its classes and objects, and its top-level code. */
-import { callValue } from '../interpreter/calls.js';
-import { layoutOf } from '../interpreter/class-layout.js';
-import { instantiate } from '../interpreter/classes.js';
-import { declaredBy } from '../interpreter/definitions.js';
-import { evaluate } from '../interpreter/expressions.js';
-import { identifiersIn } from '../interpreter/facts.js';
-import { ignoreAborts } from '../interpreter/flow.js';
-import { propertyOf, SERVICE } from '../interpreter/members.js';
-import type { Module } from '../interpreter/module.js';
-import { finish } from '../interpreter/promises.js';
-import { serviceOf } from '../interpreter/services.js';
-import { executeStatement } from '../interpreter/statements.js';
-import { UNDEFINED, type Class, type Instance, type Value } from '../interpreter/values.js';
+import { callValue } from '../interpreter/calls.ts';
+import { layoutOf } from '../interpreter/class-layout.ts';
+import { instantiate } from '../interpreter/classes.ts';
+import { declaredBy } from '../interpreter/definitions.ts';
+import { evaluate } from '../interpreter/expressions.ts';
+import { identifiersIn } from '../interpreter/facts.ts';
+import { ignoreAborts } from '../interpreter/flow.ts';
+import { propertyOf, SERVICE } from '../interpreter/members.ts';
+import type { Module } from '../interpreter/module.ts';
+import { finish } from '../interpreter/promises.ts';
+import { serviceOf } from '../interpreter/services.ts';
+import { executeStatement } from '../interpreter/statements.ts';
+import { UNDEFINED, type Class, type Instance, type Value } from '../interpreter/values.ts';
 import {
   ancestorsOf,
   boundNames,
@@ -26,9 +26,9 @@ import {
   type FunctionNode,
   type Node,
   type Program,
-} from '../syntax.js';
-import { boundName } from './prescan/call-graph.js';
-import { scanOf } from './prescan/scanned-files.js';
+} from '../syntax.ts';
+import { boundName } from './prescan/call-graph.ts';
+import { scanOf } from './prescan/scanned-files.ts';
 
 export interface Entry {
   /** `LockService.acquire` */

@@ -1,16 +1,16 @@
 /** Executes a plan and returns its trace. */
-import { Module } from '../interpreter/module.js';
-import { Run } from '../interpreter/run.js';
-import { once } from '../memoize.js';
-import type { Program } from '../syntax.js';
-import { Budget } from './budget.js';
-import type { Plan, Step } from './plan.js';
-import { ScannedFiles } from './prescan/scanned-files.js';
-import { runProcess } from './process.js';
-import { Receivers } from './receivers.js';
-import { GuidedEnvironment } from './relevance.js';
-import { runSteps } from './steps.js';
-import type { AnalysisContext, Host, Trace } from './trace.js';
+import { Module } from '../interpreter/module.ts';
+import { Run } from '../interpreter/run.ts';
+import { once } from '../memoize.ts';
+import type { Program } from '../syntax.ts';
+import { Budget } from './budget.ts';
+import type { Plan, Step } from './plan.ts';
+import { ScannedFiles } from './prescan/scanned-files.ts';
+import { runProcess } from './process.ts';
+import { Receivers } from './receivers.ts';
+import { GuidedEnvironment } from './relevance.ts';
+import { runSteps } from './steps.ts';
+import type { AnalysisContext, Host, Trace } from './trace.ts';
 
 export function createContext(program: Program, host: Host, previous?: AnalysisContext): AnalysisContext {
   const files = previous?.files ?? new ScannedFiles(program, host);

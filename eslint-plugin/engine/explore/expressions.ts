@@ -1,11 +1,11 @@
 /** Finds the subexpression of a call that evaluates to a given value. */
-import { evaluate } from '../interpreter/expressions.js';
-import { ignoreAborts } from '../interpreter/flow.js';
-import { finish } from '../interpreter/promises.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import type { Scope } from '../interpreter/scope.js';
-import type { Value } from '../interpreter/values.js';
-import { childrenOf, isFunction, type Node } from '../syntax.js';
+import { evaluate } from '../interpreter/expressions.ts';
+import { ignoreAborts } from '../interpreter/flow.ts';
+import { finish } from '../interpreter/promises.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import type { Scope } from '../interpreter/scope.ts';
+import type { Value } from '../interpreter/values.ts';
+import { childrenOf, isFunction, type Node } from '../syntax.ts';
 
 /** Unlike `argumentsOf`, it also looks inside templates and operators. Null if the call does not mention the value. */
 export function expressionOf(value: Value, { site, scope }: Pick<TraceEvent, 'site' | 'scope'>): Node | null {

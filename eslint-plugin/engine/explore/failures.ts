@@ -1,8 +1,8 @@
 /** Chooses the external call that must fail for a given error handler to run. */
-import type { Command } from '../models/redis/server.js';
-import { ancestorsInFunction, contains, protectedBlockOf, rejectionHandlerOf, type Node } from '../syntax.js';
-import { localSite } from './sites.js';
-import type { Trace } from './trace.js';
+import type { Command } from '../models/redis/server.ts';
+import { ancestorsInFunction, contains, protectedBlockOf, rejectionHandlerOf, type Node } from '../syntax.ts';
+import { localSite } from './sites.ts';
+import type { Trace } from './trace.ts';
 
 /** The ordinal of the last external call between two commands whose failure reaches a handler, or null. */
 export function lastCallCaughtBy(

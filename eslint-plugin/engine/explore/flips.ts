@@ -1,8 +1,8 @@
 /** Explores the other side of single branches, where that can change what happens to a lock. */
-import { constructedIn } from '../interpreter/facts.js';
-import type { Branch } from '../interpreter/run.js';
-import { derivesFrom } from '../interpreter/values.js';
-import type { KeyState } from '../models/redis/server.js';
+import { constructedIn } from '../interpreter/facts.ts';
+import type { Branch } from '../interpreter/run.ts';
+import { derivesFrom } from '../interpreter/values.ts';
+import type { KeyState } from '../models/redis/server.ts';
 import {
   ancestorsOf,
   childrenOf,
@@ -11,17 +11,17 @@ import {
   isFunction,
   nodesWithin,
   type Node,
-} from '../syntax.js';
-import { findSectionCall, passesRecordTo } from './called-sections.js';
-import { mayBeLock } from './candidates.js';
-import { comparesToken, creationKind } from './commands.js';
-import type { Entry } from './entries.js';
-import { execute } from './execute.js';
-import { forwardsCommand, unreachedBy, withEntryBudget, type Path } from './path.js';
-import { flipBranch } from './plan.js';
-import type { Prescan } from './prescan/index.js';
-import { scanOf } from './prescan/scanned-files.js';
-import type { AnalysisContext, Trace } from './trace.js';
+} from '../syntax.ts';
+import { findSectionCall, passesRecordTo } from './called-sections.ts';
+import { mayBeLock } from './candidates.ts';
+import { comparesToken, creationKind } from './commands.ts';
+import type { Entry } from './entries.ts';
+import { execute } from './execute.ts';
+import { forwardsCommand, unreachedBy, withEntryBudget, type Path } from './path.ts';
+import { flipBranch } from './plan.ts';
+import type { Prescan } from './prescan/index.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import type { AnalysisContext, Trace } from './trace.ts';
 
 /** Branches flipped per entry, one at a time. */
 const MAX_FLIPS = 10;

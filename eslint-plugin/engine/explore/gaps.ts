@@ -1,6 +1,6 @@
 /** Lists the places where the analysis gave up, so that silence there is not read as a pass. */
-import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
-import type { KeyState } from '../models/redis/server.js';
+import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.ts';
+import type { KeyState } from '../models/redis/server.ts';
 import {
   calledName,
   contains,
@@ -9,16 +9,16 @@ import {
   nodesWithin,
   unwrapExpression,
   type Node,
-} from '../syntax.js';
-import { onlyStartsSections } from './called-sections.js';
-import { callerNames } from './names.js';
-import { isLockCandidate } from './path.js';
-import { scanOf } from './prescan/scanned-files.js';
-import { bindingsIn } from './prescan/module-bindings.js';
-import { isVisibleAcquire } from './prescan/roles.js';
-import { isCheckedInOwnFile } from './relevance.js';
-import { localSite } from './sites.js';
-import type { AnalysisContext, Trace } from './trace.js';
+} from '../syntax.ts';
+import { onlyStartsSections } from './called-sections.ts';
+import { callerNames } from './names.ts';
+import { isLockCandidate } from './path.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import { bindingsIn } from './prescan/module-bindings.ts';
+import { isVisibleAcquire } from './prescan/roles.ts';
+import { isCheckedInOwnFile } from './relevance.ts';
+import { localSite } from './sites.ts';
+import type { AnalysisContext, Trace } from './trace.ts';
 
 export interface Gap {
   readonly kind: 'budgetExhausted' | 'unreachedAcquire' | 'unresolvedImport' | 'unresolvedReceiver';

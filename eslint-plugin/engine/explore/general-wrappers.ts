@@ -1,13 +1,13 @@
 /** Tells a function that sends a command for any key from one that has a key of its own. */
-import type { Activation } from '../interpreter/scope.js';
-import type { Value } from '../interpreter/values.js';
-import { isMarkerWord } from '../knowledge/vocabulary.js';
-import { blankUnknowns, isSuffixOf, patternOf } from '../models/redis/keys.js';
-import type { Command } from '../models/redis/server.js';
-import { contains, functionName, type Node } from '../syntax.js';
-import { callStack } from './call-stack.js';
-import { isPassThrough } from './names.js';
-import { endsInCommand, listPassedValues } from './sites.js';
+import type { Activation } from '../interpreter/scope.ts';
+import type { Value } from '../interpreter/values.ts';
+import { isMarkerWord } from '../knowledge/vocabulary.ts';
+import { blankUnknowns, isSuffixOf, patternOf } from '../models/redis/keys.ts';
+import type { Command } from '../models/redis/server.ts';
+import { contains, functionName, type Node } from '../syntax.ts';
+import { callStack } from './call-stack.ts';
+import { isPassThrough } from './names.ts';
+import { endsInCommand, listPassedValues } from './sites.ts';
 
 /** True if one of the calls that lead to a command stands in a general wrapper, and a caller has given that its key. */
 export const isInGeneralWrapper = (site: Node, command: Command): boolean =>

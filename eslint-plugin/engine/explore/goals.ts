@@ -1,7 +1,7 @@
 /** Goal-directed search for the calls that the default and flipped paths did not reach. */
-import { identifiersIn } from '../interpreter/facts.js';
-import type { Branch } from '../interpreter/run.js';
-import { causes } from '../models/redis/server.js';
+import { identifiersIn } from '../interpreter/facts.ts';
+import type { Branch } from '../interpreter/run.ts';
+import { causes } from '../models/redis/server.ts';
 import {
   ancestorsOf,
   contains,
@@ -14,16 +14,16 @@ import {
   outermostFunction,
   type Node,
   type TSESTree,
-} from '../syntax.js';
-import { listLockingCalls } from './acquire-calls.js';
-import { execute } from './execute.js';
-import { lastCallCaughtBy } from './failures.js';
-import { isLockCandidate, reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
-import { flipBranch, type Plan } from './plan.js';
-import { receivesLockKey } from './prescan/named-keys.js';
-import { scanOf } from './prescan/scanned-files.js';
-import { localSite } from './sites.js';
-import type { AnalysisContext, Trace } from './trace.js';
+} from '../syntax.ts';
+import { listLockingCalls } from './acquire-calls.ts';
+import { execute } from './execute.ts';
+import { lastCallCaughtBy } from './failures.ts';
+import { isLockCandidate, reachedBy, unreachedBy, withEntryBudget, type Path } from './path.ts';
+import { flipBranch, type Plan } from './plan.ts';
+import { receivesLockKey } from './prescan/named-keys.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import { localSite } from './sites.ts';
+import type { AnalysisContext, Trace } from './trace.ts';
 
 /** Goals per entry. A visible lock operation counts only if the search for it fails. */
 const MAX_TRIES = 3;

@@ -1,8 +1,8 @@
 /** What the engine may ask of the project around the analysed file. */
-import type { Files, MayExport, Resolve, SourceFile } from '../interpreter/files.js';
-import type { Defect } from '../knowledge/defects.js';
-import type { ProjectSettings } from '../models/index.js';
-import type { FunctionNode, Node, Program } from '../syntax.js';
+import type { Files, MayExport, Resolve, SourceFile } from '../interpreter/files.ts';
+import type { Defect } from '../knowledge/defects.ts';
+import type { ProjectSettings } from '../models/index.ts';
+import type { FunctionNode, Node, Program } from '../syntax.ts';
 
 export interface ProjectView extends ProjectSettings {
   readonly path: string;

@@ -1,21 +1,21 @@
 /** Explores a file: each entry on its default path, with single branches flipped, towards unreached calls, and in pairs. */
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { nodesBetween, nodesWithin, type Node } from '../syntax.js';
-import { listBlockAcquires } from './acquire-calls.js';
-import { callStack } from './call-stack.js';
-import { onlyStartsSections } from './called-sections.js';
-import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
-import { execute, startRun } from './execute.js';
-import { flippedPaths } from './flips.js';
-import { pathsThroughHelpers, pathsToExits, pathsToUnreached } from './goals.js';
-import { blockEntries, enclosingLockMethods } from './inner-entries.js';
-import { supplyOmittedTokens } from './omitted-tokens.js';
-import { explorePairs } from './pairs.js';
-import { unreachedBy, type Path } from './path.js';
-import type { Plan } from './plan.js';
-import { scanOf } from './prescan/scanned-files.js';
-import { returnedBy } from './returned.js';
-import type { AnalysisContext, Trace } from './trace.js';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
+import { nodesBetween, nodesWithin, type Node } from '../syntax.ts';
+import { listBlockAcquires } from './acquire-calls.ts';
+import { callStack } from './call-stack.ts';
+import { onlyStartsSections } from './called-sections.ts';
+import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.ts';
+import { execute, startRun } from './execute.ts';
+import { flippedPaths } from './flips.ts';
+import { pathsThroughHelpers, pathsToExits, pathsToUnreached } from './goals.ts';
+import { blockEntries, enclosingLockMethods } from './inner-entries.ts';
+import { supplyOmittedTokens } from './omitted-tokens.ts';
+import { explorePairs } from './pairs.ts';
+import { unreachedBy, type Path } from './path.ts';
+import type { Plan } from './plan.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import { returnedBy } from './returned.ts';
+import type { AnalysisContext, Trace } from './trace.ts';
 
 /** Shared by the entries that show no sign of a lock. */
 const STEPS_FOR_CACHE_ENTRIES = 3_000;

@@ -1,15 +1,15 @@
 /** Fallback entries inside functions, for lock code that no path from an ordinary entry reaches. */
-import { declaredBy } from '../interpreter/definitions.js';
-import { evaluate } from '../interpreter/expressions.js';
-import { assignmentsTo, containsAwait, identifiersIn } from '../interpreter/facts.js';
-import { SERVICE } from '../interpreter/members.js';
-import type { Module } from '../interpreter/module.js';
-import { finish } from '../interpreter/promises.js';
-import { Activation, Scope } from '../interpreter/scope.js';
-import { serviceOf } from '../interpreter/services.js';
-import { functionValue, runBlock } from '../interpreter/statements.js';
-import { UNDEFINED, unknown, type Value } from '../interpreter/values.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
+import { declaredBy } from '../interpreter/definitions.ts';
+import { evaluate } from '../interpreter/expressions.ts';
+import { assignmentsTo, containsAwait, identifiersIn } from '../interpreter/facts.ts';
+import { SERVICE } from '../interpreter/members.ts';
+import type { Module } from '../interpreter/module.ts';
+import { finish } from '../interpreter/promises.ts';
+import { Activation, Scope } from '../interpreter/scope.ts';
+import { serviceOf } from '../interpreter/services.ts';
+import { functionValue, runBlock } from '../interpreter/statements.ts';
+import { UNDEFINED, unknown, type Value } from '../interpreter/values.ts';
+import { hasLockWord } from '../knowledge/vocabulary.ts';
 import {
   ancestorsOf,
   contains,
@@ -21,8 +21,8 @@ import {
   type Node,
   type Statement,
   type TSESTree,
-} from '../syntax.js';
-import { createEntry, innerFunctionEntry, type Entry } from './entries.js';
+} from '../syntax.ts';
+import { createEntry, innerFunctionEntry, type Entry } from './entries.ts';
 
 /** Enters a long function at the block that contains both an acquire and a release. */
 export function blockEntries(acquireCalls: readonly Node[], releaseCalls: readonly Node[]): Entry[] {

@@ -1,15 +1,15 @@
 /** Runs a key's builder on a receiver that the run knows nothing about, such as an injected table of keys or the settings. */
-import { callFunction } from '../interpreter/calls.js';
-import { propertyOf } from '../interpreter/members.js';
-import type { ExternalCall } from '../interpreter/run.js';
-import { serviceOf } from '../interpreter/services.js';
-import type { Value } from '../interpreter/values.js';
-import { isKeyBuilderName } from '../knowledge/vocabulary.js';
-import { calledName, isOfType } from '../syntax.js';
-import { singletonAt } from './inner-entries.js';
-import { mayBuildKey } from './prescan/key-builders.js';
-import { literalsWith } from './receivers.js';
-import type { AnalysisContext } from './trace.js';
+import { callFunction } from '../interpreter/calls.ts';
+import { propertyOf } from '../interpreter/members.ts';
+import type { ExternalCall } from '../interpreter/run.ts';
+import { serviceOf } from '../interpreter/services.ts';
+import type { Value } from '../interpreter/values.ts';
+import { isKeyBuilderName } from '../knowledge/vocabulary.ts';
+import { calledName, isOfType } from '../syntax.ts';
+import { singletonAt } from './inner-entries.ts';
+import { mayBuildKey } from './prescan/key-builders.ts';
+import { literalsWith } from './receivers.ts';
+import type { AnalysisContext } from './trace.ts';
 
 /** Undefined if the call is none of a builder, or the project does not tell which one it is. */
 export function callKeyBuilder(

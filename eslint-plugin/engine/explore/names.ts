@@ -1,14 +1,14 @@
 /** Extracts the names around a command: its callers, its entry points and the parts of its key. */
-import { identifiersIn } from '../interpreter/facts.js';
-import type { Activation } from '../interpreter/scope.js';
-import { leavesOf, type Value } from '../interpreter/values.js';
-import { canonicalName } from '../knowledge/command-aliases.js';
-import { isModelledCommand } from '../knowledge/commands.js';
-import { isForceFlag, isGenericName, isLockKeyName, isLockKeyPart } from '../knowledge/vocabulary.js';
-import { causes, type Command, type KeyState } from '../models/redis/server.js';
-import { functionName, isFunction, lastName, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
-import { rootOf } from './call-stack.js';
-import type { Trace } from './trace.js';
+import { identifiersIn } from '../interpreter/facts.ts';
+import type { Activation } from '../interpreter/scope.ts';
+import { leavesOf, type Value } from '../interpreter/values.ts';
+import { canonicalName } from '../knowledge/command-aliases.ts';
+import { isModelledCommand } from '../knowledge/commands.ts';
+import { isForceFlag, isGenericName, isLockKeyName, isLockKeyPart } from '../knowledge/vocabulary.ts';
+import { causes, type Command, type KeyState } from '../models/redis/server.ts';
+import { functionName, isFunction, lastName, unwrapExpression, type Node, type TSESTree } from '../syntax.ts';
+import { rootOf } from './call-stack.ts';
+import type { Trace } from './trace.ts';
 
 /** The names of the functions that a command runs in, from the inside out. */
 export function callerNames({ activation }: Command): string[] {

@@ -7,13 +7,13 @@
  * No ordinary path shows that this call is the lock's release. A run that supplies the missing argument does, if Redis then compares
  * that argument with the stored value.
  */
-import { OMITTED } from '../interpreter/steering.js';
-import { derivesFrom } from '../interpreter/values.js';
-import { causes } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
-import { execute } from './execute.js';
-import { isLockCandidate, unreachedBy, withEntryBudget, type Path } from './path.js';
-import type { AnalysisContext, Trace } from './trace.js';
+import { OMITTED } from '../interpreter/steering.ts';
+import { derivesFrom } from '../interpreter/values.ts';
+import { causes } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
+import { execute } from './execute.ts';
+import { isLockCandidate, unreachedBy, withEntryBudget, type Path } from './path.ts';
+import type { AnalysisContext, Trace } from './trace.ts';
 
 /** Replaces each path through such a call by its completed run, so that the other checks see the lock as it is meant. */
 export function supplyOmittedTokens(known: readonly Path[], context: AnalysisContext): readonly Path[] {

@@ -7,12 +7,12 @@
  *
  * If one step acquires and a later one releases, each request runs the acquiring step, and then each runs the rest.
  */
-import { ignoreThrown } from '../interpreter/flow.js';
-import type { Run } from '../interpreter/run.js';
-import type { Request } from '../interpreter/values.js';
-import type { KeyState, Server } from '../models/redis/server.js';
-import { callStack } from './call-stack.js';
-import type { Overlap } from './plan.js';
+import { ignoreThrown } from '../interpreter/flow.ts';
+import type { Run } from '../interpreter/run.ts';
+import type { Request } from '../interpreter/values.ts';
+import type { KeyState, Server } from '../models/redis/server.ts';
+import { callStack } from './call-stack.ts';
+import type { Overlap } from './plan.ts';
 
 /** The key that a request acquired at A's call site, whether or not it still holds it. */
 export function keyOfRequest(

@@ -1,14 +1,14 @@
 /** Pairs an acquire with a release by what both send, where their names say nothing. */
-import type { Branch } from '../interpreter/run.js';
-import { patternOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { mayStandForAcquire, readsReply } from './candidates.js';
-import { comparesToken, creationKind } from './commands.js';
-import { readsValue } from './control-dependence.js';
-import { execute } from './execute.js';
-import { withLockBudget } from './path.js';
-import { flipBranch } from './plan.js';
-import type { Trace } from './trace.js';
+import type { Branch } from '../interpreter/run.ts';
+import { patternOf } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { mayStandForAcquire, readsReply } from './candidates.ts';
+import { comparesToken, creationKind } from './commands.ts';
+import { readsValue } from './control-dependence.ts';
+import { execute } from './execute.ts';
+import { withLockBudget } from './path.ts';
+import { flipBranch } from './plan.ts';
+import type { Trace } from './trace.ts';
 
 /** With more branches before it, a SET counts as that of a general wrapper. */
 const MAX_BRANCHES = 4;

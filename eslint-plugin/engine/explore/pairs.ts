@@ -1,12 +1,12 @@
 /** Runs two entries in sequence, for locks that one function acquires and another releases. */
-import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.js';
+import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.ts';
 import {
   hasLockWord,
   isAcquireName,
   isReleaseName,
   isRenewName,
   isStartAndEnd,
-} from '../knowledge/vocabulary.js';
+} from '../knowledge/vocabulary.ts';
 import {
   dependsOnInput,
   isSpecificPattern,
@@ -14,16 +14,16 @@ import {
   patternOf,
   sharedPattern,
   symbolicKeyOf,
-} from '../models/redis/keys.js';
-import { causes, keysWith, type Command, type Effect, type KeyState } from '../models/redis/server.js';
-import { calledName, isFunction, lastName, nodesWithin, type Node } from '../syntax.js';
-import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.js';
-import { comparesToken, creationKind } from './commands.js';
-import { readsValue } from './control-dependence.js';
-import { execute } from './execute.js';
-import type { KeySource } from './host.js';
-import { isCalledLockKey, isPassThrough } from './names.js';
-import { checksOwnerOf, isReleasedByScript } from './owner-pairs.js';
+} from '../models/redis/keys.ts';
+import { causes, keysWith, type Command, type Effect, type KeyState } from '../models/redis/server.ts';
+import { calledName, isFunction, lastName, nodesWithin, type Node } from '../syntax.ts';
+import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.ts';
+import { comparesToken, creationKind } from './commands.ts';
+import { readsValue } from './control-dependence.ts';
+import { execute } from './execute.ts';
+import type { KeySource } from './host.ts';
+import { isCalledLockKey, isPassThrough } from './names.ts';
+import { checksOwnerOf, isReleasedByScript } from './owner-pairs.ts';
 import {
   forwardsCommand,
   isLockCandidate,
@@ -31,11 +31,11 @@ import {
   unreachedBy,
   withLockBudget,
   type Path,
-} from './path.js';
-import type { Plan, Step } from './plan.js';
-import { scanOf } from './prescan/scanned-files.js';
-import { localSite } from './sites.js';
-import type { AnalysisContext, Trace } from './trace.js';
+} from './path.ts';
+import type { Plan, Step } from './plan.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import { localSite } from './sites.ts';
+import type { AnalysisContext, Trace } from './trace.ts';
 
 /** Limits for the pairs that are not essential to any lock. */
 const MAX_OTHER_PAIRS = 24;

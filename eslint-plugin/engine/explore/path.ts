@@ -1,13 +1,13 @@
 /** A path through an entry, the calls that it reaches, and the budget for exploring from it. */
-import { canonicalName } from '../knowledge/command-aliases.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { nodesWithin, type Node } from '../syntax.js';
-import { creationKind } from './commands.js';
-import type { Entry } from './entries.js';
-import { scanOf } from './prescan/scanned-files.js';
-import { localSite } from './sites.js';
-import type { AnalysisContext, Trace } from './trace.js';
+import { canonicalName } from '../knowledge/command-aliases.ts';
+import { hasLockWord } from '../knowledge/vocabulary.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { nodesWithin, type Node } from '../syntax.ts';
+import { creationKind } from './commands.ts';
+import type { Entry } from './entries.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import { localSite } from './sites.ts';
+import type { AnalysisContext, Trace } from './trace.ts';
 
 export interface Path {
   readonly entry: Entry;

@@ -1,9 +1,9 @@
 /** A plan describes a run completely: its entry points, branch choices and injected faults. */
-import type { Branch } from '../interpreter/run.js';
-import type { Steering } from '../interpreter/steering.js';
-import type { ServerFaults } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
-import type { Entry } from './entries.js';
+import type { Branch } from '../interpreter/run.ts';
+import type { Steering } from '../interpreter/steering.ts';
+import type { ServerFaults } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
+import type { Entry } from './entries.ts';
 
 /** A call of an entry, or of a function that an earlier step returned. */
 export type Step = { readonly entry: Entry } | ReturnedStep;

@@ -2,14 +2,14 @@
  * Runs one process from its start, tick by tick. At each tick its timers fire once. A function that has left no timer behind is called
  * again instead, as a scheduler or the next request would call it.
  */
-import { ignoreThrown, Stopped } from '../interpreter/flow.js';
-import type { Module } from '../interpreter/module.js';
-import { listOf, UNDEFINED, type Value } from '../interpreter/values.js';
-import type { Environment } from '../models/index.js';
-import { isFunction } from '../syntax.js';
-import type { Process, Step } from './plan.js';
-import { startStep } from './steps.js';
-import type { StepResult } from './trace.js';
+import { ignoreThrown, Stopped } from '../interpreter/flow.ts';
+import type { Module } from '../interpreter/module.ts';
+import { listOf, UNDEFINED, type Value } from '../interpreter/values.ts';
+import type { Environment } from '../models/index.ts';
+import { isFunction } from '../syntax.ts';
+import type { Process, Step } from './plan.ts';
+import { startStep } from './steps.ts';
+import type { StepResult } from './trace.ts';
 
 /** @returns one result for each tick, whose value lists what the steps have returned in it */
 export function runProcess(

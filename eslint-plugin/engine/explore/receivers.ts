@@ -2,20 +2,20 @@
  * Chooses the object behind a receiver that a run knows nothing about, such as an injected service. The host says what it may be; of
  * those, the ones that may acquire a lock are run. The choice among several is a branch of the run, which exploration flips.
  */
-import { getOrInsert } from '../groups.js';
-import type { Files, SourceFile } from '../interpreter/files.js';
-import type { Module } from '../interpreter/module.js';
-import { unknown, type Value } from '../interpreter/values.js';
-import { canonicalName } from '../knowledge/command-aliases.js';
-import { isModelledCommand } from '../knowledge/commands.js';
-import { isLibrary } from '../knowledge/libraries.js';
-import { importsClient } from '../models/redis/packages.js';
-import { defineScan } from '../scans.js';
-import { childrenOf, functionAround, nodesWithin, propertyName, type Node } from '../syntax.js';
-import type { Owner, ReceiverHost } from './host.js';
-import { bindingsIn, importsOf } from './prescan/module-bindings.js';
-import { setsIfAbsent } from './prescan/roles.js';
-import { scanOf } from './prescan/scanned-files.js';
+import { getOrInsert } from '../groups.ts';
+import type { Files, SourceFile } from '../interpreter/files.ts';
+import type { Module } from '../interpreter/module.ts';
+import { unknown, type Value } from '../interpreter/values.ts';
+import { canonicalName } from '../knowledge/command-aliases.ts';
+import { isModelledCommand } from '../knowledge/commands.ts';
+import { isLibrary } from '../knowledge/libraries.ts';
+import { importsClient } from '../models/redis/packages.ts';
+import { defineScan } from '../scans.ts';
+import { childrenOf, functionAround, nodesWithin, propertyName, type Node } from '../syntax.ts';
+import type { Owner, ReceiverHost } from './host.ts';
+import { bindingsIn, importsOf } from './prescan/module-bindings.ts';
+import { setsIfAbsent } from './prescan/roles.ts';
+import { scanOf } from './prescan/scanned-files.ts';
 
 type ProjectReceiver =
   { readonly file: SourceFile; readonly name: string } | { readonly file: SourceFile; readonly object: Node };

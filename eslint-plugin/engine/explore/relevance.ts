@@ -1,19 +1,19 @@
 /** Uses the prescan to tell the interpreter which functions, files and branches are worth executing. */
-import { writesOnlyLocals } from '../interpreter/call-budget.js';
-import { callValue, listCaptured } from '../interpreter/calls.js';
-import { constructedIn, identifiersIn } from '../interpreter/facts.js';
-import { propertyOf } from '../interpreter/members.js';
-import type { Module } from '../interpreter/module.js';
-import type { ExternalCall, Externals } from '../interpreter/run.js';
-import type { Scope } from '../interpreter/scope.js';
-import { serviceOf } from '../interpreter/services.js';
-import type { Class, Function, Instance, Value } from '../interpreter/values.js';
-import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.js';
-import { Environment } from '../models/index.js';
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { createsClientIn, exportsClient, importsClient, isClientStub } from '../models/redis/packages.js';
-import { mayReadScriptFile } from '../models/redis/script-files.js';
-import type { Command } from '../models/redis/server.js';
+import { writesOnlyLocals } from '../interpreter/call-budget.ts';
+import { callValue, listCaptured } from '../interpreter/calls.ts';
+import { constructedIn, identifiersIn } from '../interpreter/facts.ts';
+import { propertyOf } from '../interpreter/members.ts';
+import type { Module } from '../interpreter/module.ts';
+import type { ExternalCall, Externals } from '../interpreter/run.ts';
+import type { Scope } from '../interpreter/scope.ts';
+import { serviceOf } from '../interpreter/services.ts';
+import type { Class, Function, Instance, Value } from '../interpreter/values.ts';
+import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.ts';
+import { Environment } from '../models/index.ts';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
+import { createsClientIn, exportsClient, importsClient, isClientStub } from '../models/redis/packages.ts';
+import { mayReadScriptFile } from '../models/redis/script-files.ts';
+import type { Command } from '../models/redis/server.ts';
 import {
   calledName,
   contains,
@@ -27,20 +27,20 @@ import {
   type FunctionNode,
   type Node,
   type Program,
-} from '../syntax.js';
-import { callStack } from './call-stack.js';
-import { singletonAt } from './inner-entries.js';
-import { callKeyBuilder } from './key-builders.js';
-import { isLockCandidate } from './path.js';
-import type { Plan } from './plan.js';
-import { isConstant } from './prescan/constant-exports.js';
-import type { Prescan } from './prescan/index.js';
-import { mayBuildKey, mayFeedKey } from './prescan/key-builders.js';
-import { passesGlobFor, sendsScan } from './prescan/purges.js';
-import { scanOf } from './prescan/scanned-files.js';
-import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
-import { haveSameClass } from './returned.js';
-import type { AnalysisContext, OpaqueCall } from './trace.js';
+} from '../syntax.ts';
+import { callStack } from './call-stack.ts';
+import { singletonAt } from './inner-entries.ts';
+import { callKeyBuilder } from './key-builders.ts';
+import { isLockCandidate } from './path.ts';
+import type { Plan } from './plan.ts';
+import { isConstant } from './prescan/constant-exports.ts';
+import type { Prescan } from './prescan/index.ts';
+import { mayBuildKey, mayFeedKey } from './prescan/key-builders.ts';
+import { passesGlobFor, sendsScan } from './prescan/purges.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.ts';
+import { haveSameClass } from './returned.ts';
+import type { AnalysisContext, OpaqueCall } from './trace.ts';
 
 export class GuidedEnvironment extends Environment implements Externals {
   readonly opaqueCalls: OpaqueCall[] = [];

@@ -1,11 +1,11 @@
 /** Follows a command's reply through return values and comparisons. */
-import type { Activation } from '../interpreter/scope.js';
-import { fingerprint, type Primitive, type Value } from '../interpreter/values.js';
-import { isOutcome } from '../models/libraries/lease.js';
-import type { Command } from '../models/redis/server.js';
-import { calledName, type Node } from '../syntax.js';
-import { callStack } from './call-stack.js';
-import type { Trace } from './trace.js';
+import type { Activation } from '../interpreter/scope.ts';
+import { fingerprint, type Primitive, type Value } from '../interpreter/values.ts';
+import { isOutcome } from '../models/libraries/lease.ts';
+import type { Command } from '../models/redis/server.ts';
+import { calledName, type Node } from '../syntax.ts';
+import { callStack } from './call-stack.ts';
+import type { Trace } from './trace.ts';
 
 /** The value that a call returned, or that its promise settled with; undefined if it threw. */
 export function settledResult(call: Activation | undefined): Value | undefined {

@@ -1,8 +1,8 @@
 /** Finds the functions that an entry returns for its caller to invoke later. */
-import type { Value } from '../interpreter/values.js';
-import type { ReturnedStep } from './plan.js';
-import { scanOf } from './prescan/scanned-files.js';
-import type { Trace } from './trace.js';
+import type { Value } from '../interpreter/values.ts';
+import type { ReturnedStep } from './plan.ts';
+import { scanOf } from './prescan/scanned-files.ts';
+import type { Trace } from './trace.ts';
 
 /** The lock functions in the last step's result: `const release = await acquire(key)`. */
 export function returnedBy(trace: Trace): ReturnedStep[] {

@@ -1,10 +1,10 @@
 /** Derives the role of a command for one key from its effects in the Redis model. */
-import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
-import { commandSpec, roleOfKind, type Role } from '../knowledge/commands.js';
-import type { Command, Effect, EffectKind } from '../models/redis/server.js';
-import { consumerOf } from '../syntax.js';
-import { entryOf } from './call-stack.js';
-import type { Trace } from './trace.js';
+import { derivesFrom, leavesOf, type Value } from '../interpreter/values.ts';
+import { commandSpec, roleOfKind, type Role } from '../knowledge/commands.ts';
+import type { Command, Effect, EffectKind } from '../models/redis/server.ts';
+import { consumerOf } from '../syntax.ts';
+import { entryOf } from './call-stack.ts';
+import type { Trace } from './trace.ts';
 
 /** @param effect one of the command's effects; a script's other effects on the same key count too */
 export function roleOf(command: Command, { key, keyState }: Effect): Role {

@@ -1,21 +1,21 @@
 /** Maps a command to the place in the analysed file that is responsible for it. */
-import type { Activation } from '../interpreter/scope.js';
-import type { Value } from '../interpreter/values.js';
-import { commandSpec, isModelledCommand } from '../knowledge/commands.js';
+import type { Activation } from '../interpreter/scope.ts';
+import type { Value } from '../interpreter/values.ts';
+import { commandSpec, isModelledCommand } from '../knowledge/commands.ts';
 import {
   hasLockWord,
   isAcquireName,
   isGenericName,
   isReleaseName,
   isStoringName,
-} from '../knowledge/vocabulary.js';
-import { isSuffixOf, patternOf } from '../models/redis/keys.js';
-import type { Command } from '../models/redis/server.js';
-import { calledName, functionName, receiverName, type Node } from '../syntax.js';
-import { callStack } from './call-stack.js';
-import { comparesToken } from './commands.js';
-import { isPassThrough } from './names.js';
-import { scanOf } from './prescan/scanned-files.js';
+} from '../knowledge/vocabulary.ts';
+import { isSuffixOf, patternOf } from '../models/redis/keys.ts';
+import type { Command } from '../models/redis/server.ts';
+import { calledName, functionName, receiverName, type Node } from '../syntax.ts';
+import { callStack } from './call-stack.ts';
+import { comparesToken } from './commands.ts';
+import { isPassThrough } from './names.ts';
+import { scanOf } from './prescan/scanned-files.ts';
 
 /**
  * The site at which to report a command: the command itself, or the call of a function that only forwards the key, such

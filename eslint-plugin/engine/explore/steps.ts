@@ -1,20 +1,20 @@
 /** Runs the steps of a plan in order, as an outside caller would. */
-import { callValue } from '../interpreter/calls.js';
-import { Stopped, Thrown } from '../interpreter/flow.js';
-import { propertyOf } from '../interpreter/members.js';
-import type { Module } from '../interpreter/module.js';
-import { waitFor } from '../interpreter/promises.js';
-import type { Run } from '../interpreter/run.js';
-import { SecondRequest } from '../interpreter/second-request.js';
-import { serviceOf, widenClosure } from '../interpreter/services.js';
-import { fingerprint, UNDEFINED, unknown, type Request, type Value } from '../interpreter/values.js';
-import { isLockName } from '../knowledge/vocabulary.js';
-import type { Environment } from '../models/index.js';
-import type { Server } from '../models/redis/server.js';
-import type { Entry } from './entries.js';
-import { interruptWork, isAtWork, keyOfRequest } from './overlap.js';
-import type { Plan, ReturnedStep, Step } from './plan.js';
-import type { StepResult } from './trace.js';
+import { callValue } from '../interpreter/calls.ts';
+import { Stopped, Thrown } from '../interpreter/flow.ts';
+import { propertyOf } from '../interpreter/members.ts';
+import type { Module } from '../interpreter/module.ts';
+import { waitFor } from '../interpreter/promises.ts';
+import type { Run } from '../interpreter/run.ts';
+import { SecondRequest } from '../interpreter/second-request.ts';
+import { serviceOf, widenClosure } from '../interpreter/services.ts';
+import { fingerprint, UNDEFINED, unknown, type Request, type Value } from '../interpreter/values.ts';
+import { isLockName } from '../knowledge/vocabulary.ts';
+import type { Environment } from '../models/index.ts';
+import type { Server } from '../models/redis/server.ts';
+import type { Entry } from './entries.ts';
+import { interruptWork, isAtWork, keyOfRequest } from './overlap.ts';
+import type { Plan, ReturnedStep, Step } from './plan.ts';
+import type { StepResult } from './trace.ts';
 
 export function runSteps(
   { steps, overlap, meanwhile }: Plan,

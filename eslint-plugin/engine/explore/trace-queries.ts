@@ -1,11 +1,11 @@
 /** Queries on a trace's steps, commands, events and branches. */
-import type { Branch, TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, type Value } from '../interpreter/values.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { ancestorsOf, contains, isLoop, type Node } from '../syntax.js';
-import { callStack, enclosingHandler, entryOf } from './call-stack.js';
-import { actsOn, readsKey, scansKeys } from './commands.js';
-import type { StepResult, Trace } from './trace.js';
+import type { Branch, TraceEvent } from '../interpreter/run.ts';
+import { derivesFrom, type Value } from '../interpreter/values.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { ancestorsOf, contains, isLoop, type Node } from '../syntax.ts';
+import { callStack, enclosingHandler, entryOf } from './call-stack.ts';
+import { actsOn, readsKey, scansKeys } from './commands.ts';
+import type { StepResult, Trace } from './trace.ts';
 
 /** The step that a command belongs to. */
 export const stepIndexOf = ({ stepResults }: Trace, { number }: Command): number =>

@@ -1,13 +1,13 @@
 /** The result of a run, and the state that runs share. */
-import { Run, type TraceEvent } from '../interpreter/run.js';
-import type { Value } from '../interpreter/values.js';
-import type { Command, Server } from '../models/redis/server.js';
-import type { Program, TSESTree } from '../syntax.js';
-import { Budget } from './budget.js';
-import type { Owner, ProjectView } from './host.js';
-import type { Plan } from './plan.js';
-import { ScannedFiles } from './prescan/scanned-files.js';
-import { Receivers } from './receivers.js';
+import { Run, type TraceEvent } from '../interpreter/run.ts';
+import type { Value } from '../interpreter/values.ts';
+import type { Command, Server } from '../models/redis/server.ts';
+import type { Program, TSESTree } from '../syntax.ts';
+import { Budget } from './budget.ts';
+import type { Owner, ProjectView } from './host.ts';
+import type { Plan } from './plan.ts';
+import { ScannedFiles } from './prescan/scanned-files.ts';
+import { Receivers } from './receivers.ts';
 
 export interface Trace {
   readonly context: AnalysisContext;

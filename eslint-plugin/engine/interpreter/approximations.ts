@@ -1,8 +1,8 @@
 /** Records each guess where the interpreter makes it, and marks the value that it yields. `checkers/guesses/` judges them. */
-import { uniquenessOf } from '../knowledge/generators.js';
-import { isErrorSlot, isValueSlot } from '../knowledge/result-wrappers.js';
-import { isOwnerName } from '../knowledge/vocabulary.js';
-import { once } from '../memoize.js';
+import { uniquenessOf } from '../knowledge/generators.ts';
+import { isErrorSlot, isValueSlot } from '../knowledge/result-wrappers.ts';
+import { isOwnerName } from '../knowledge/vocabulary.ts';
+import { once } from '../memoize.ts';
 import {
   ancestorsInFunction,
   childrenOf,
@@ -11,11 +11,11 @@ import {
   lastName,
   type Node,
   type TSESTree,
-} from '../syntax.js';
-import type { CallSite } from './built-in/index.js';
-import { identifiersIn } from './facts.js';
-import type { Branch, Run } from './run.js';
-import type { Scope } from './scope.js';
+} from '../syntax.ts';
+import type { CallSite } from './built-in/index.ts';
+import { identifiersIn } from './facts.ts';
+import type { Branch, Run } from './run.ts';
+import type { Scope } from './scope.ts';
 import {
   isApproximate,
   isClock,
@@ -26,7 +26,7 @@ import {
   unknown,
   type Guess,
   type Value,
-} from './values.js';
+} from './values.ts';
 
 type Choice = TSESTree.ConditionalExpression | TSESTree.IfStatement;
 

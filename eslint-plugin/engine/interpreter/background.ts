@@ -1,9 +1,9 @@
 /** Runs event handlers and stored callbacks once the request is idle. */
-import { receiverName, routeOf, type Node } from '../syntax.js';
-import { relayResult } from './approximations.js';
-import { callValue } from './calls.js';
-import type { Scope } from './scope.js';
-import type { Value } from './values.js';
+import { receiverName, routeOf, type Node } from '../syntax.ts';
+import { relayResult } from './approximations.ts';
+import { callValue } from './calls.ts';
+import type { Scope } from './scope.ts';
+import type { Value } from './values.ts';
 
 export const BACKGROUND = { fromOutside: true, background: true };
 

@@ -1,7 +1,7 @@
 /** Saves step budget: in long runs, expensive functions unrelated to Redis return an unknown value. */
-import type { CallSite } from './built-in/index.js';
-import { writtenIn } from './facts.js';
-import { unknown, type Function, type Value } from './values.js';
+import type { CallSite } from './built-in/index.ts';
+import { writtenIn } from './facts.ts';
+import { unknown, type Function, type Value } from './values.ts';
 
 /** The steps that one such function may use once the run is longer than `LONG_RUN`. */
 const MAX_UNRELATED_STEPS = 150;

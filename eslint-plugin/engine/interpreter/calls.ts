@@ -1,21 +1,21 @@
 /** Calls of functions, methods and constructors. */
-import type { Node } from '../syntax.js';
-import { findWrappedFunction, relayResult } from './approximations.js';
-import { builtInMethod } from './built-in/index.js';
-import { callWithinBudget } from './call-budget.js';
-import { instantiate } from './classes.js';
-import { evaluate } from './expressions.js';
-import { callExternal, ERROR_NAME } from './external-calls.js';
-import { hoistedIn, identifiersIn } from './facts.js';
-import type { Flow } from './flow.js';
-import { generatorObject } from './generators.js';
-import { propertyOf } from './members.js';
-import { bind, isInformativeDefault } from './patterns.js';
-import { finish, pending, start } from './promises.js';
-import { Activation, Scope } from './scope.js';
-import { dependencyOf, injectLazily, packageOfType } from './services.js';
-import { runBlock } from './statements.js';
-import { OMITTED } from './steering.js';
+import type { Node } from '../syntax.ts';
+import { findWrappedFunction, relayResult } from './approximations.ts';
+import { builtInMethod } from './built-in/index.ts';
+import { callWithinBudget } from './call-budget.ts';
+import { instantiate } from './classes.ts';
+import { evaluate } from './expressions.ts';
+import { callExternal, ERROR_NAME } from './external-calls.ts';
+import { hoistedIn, identifiersIn } from './facts.ts';
+import type { Flow } from './flow.ts';
+import { generatorObject } from './generators.ts';
+import { propertyOf } from './members.ts';
+import { bind, isInformativeDefault } from './patterns.ts';
+import { finish, pending, start } from './promises.ts';
+import { Activation, Scope } from './scope.ts';
+import { dependencyOf, injectLazily, packageOfType } from './services.ts';
+import { runBlock } from './statements.ts';
+import { OMITTED } from './steering.ts';
 import {
   isUndefined,
   listOf,
@@ -25,7 +25,7 @@ import {
   unknown,
   type Function,
   type Value,
-} from './values.js';
+} from './values.ts';
 
 /** The recursion depth, counted across unknown conditions, at which a call returns an unknown value. */
 const MAX_SELF_CALLS = 4;

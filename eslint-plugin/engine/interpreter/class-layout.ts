@@ -1,10 +1,10 @@
 /** Indexes a class body once, so that a run pays only for the methods that it uses. */
-import { once } from '../memoize.js';
-import type { ClassNode, FunctionNode, Node, TSESTree } from '../syntax.js';
-import { keyName } from './classes.js';
-import type { Scope } from './scope.js';
-import { functionValue } from './statements.js';
-import type { Value } from './values.js';
+import { once } from '../memoize.ts';
+import type { ClassNode, FunctionNode, Node, TSESTree } from '../syntax.ts';
+import { keyName } from './classes.ts';
+import type { Scope } from './scope.ts';
+import { functionValue } from './statements.ts';
+import type { Value } from './values.ts';
 
 interface ClassLayout {
   readonly constructorNode: TSESTree.MethodDefinition | undefined;

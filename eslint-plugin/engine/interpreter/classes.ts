@@ -1,16 +1,16 @@
 /** Class definitions and instantiation. */
-import { functionAround, type ClassNode, type Node, type TSESTree } from '../syntax.js';
-import { callFunction, construct } from './calls.js';
-import { layoutOf, LazyMethods } from './class-layout.js';
-import { evaluate } from './expressions.js';
-import { writtenIn } from './facts.js';
-import type { Flow } from './flow.js';
-import { nameOfKey } from './keys.js';
-import { propertyOf } from './members.js';
-import { finish } from './promises.js';
-import { Activation, Scope } from './scope.js';
-import { dependencyOf, widenFields } from './services.js';
-import { functionValue, runBlock } from './statements.js';
+import { functionAround, type ClassNode, type Node, type TSESTree } from '../syntax.ts';
+import { callFunction, construct } from './calls.ts';
+import { layoutOf, LazyMethods } from './class-layout.ts';
+import { evaluate } from './expressions.ts';
+import { writtenIn } from './facts.ts';
+import type { Flow } from './flow.ts';
+import { nameOfKey } from './keys.ts';
+import { propertyOf } from './members.ts';
+import { finish } from './promises.ts';
+import { Activation, Scope } from './scope.ts';
+import { dependencyOf, widenFields } from './services.ts';
+import { functionValue, runBlock } from './statements.ts';
 import {
   isNullish,
   nativeFunction,
@@ -22,7 +22,7 @@ import {
   type Function,
   type Instance,
   type Value,
-} from './values.js';
+} from './values.ts';
 
 /** Scope entries for the superclass. They cannot collide with an identifier. */
 export const PARENT = 'super';

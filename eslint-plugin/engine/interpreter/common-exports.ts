@@ -1,11 +1,11 @@
 /** An importer reads few of a CommonJS module's exports, so each is evaluated on first read, as those of an ES module are. */
-import { isFunction, type Node } from '../syntax.js';
-import { defineMember, keyName } from './classes.js';
-import type { Module } from './module.js';
-import { defineLazily } from './services.js';
-import { functionValue } from './statements.js';
-import { addedExportIn, listedExportsIn } from './top-level.js';
-import { plainObject, UNDEFINED, type Instance } from './values.js';
+import { isFunction, type Node } from '../syntax.ts';
+import { defineMember, keyName } from './classes.ts';
+import type { Module } from './module.ts';
+import { defineLazily } from './services.ts';
+import { functionValue } from './statements.ts';
+import { addedExportIn, listedExportsIn } from './top-level.ts';
+import { plainObject, UNDEFINED, type Instance } from './values.ts';
 
 /** @returns false if the statement has to run as it is written */
 export function exportLazily(module: Module, statement: Node): boolean {

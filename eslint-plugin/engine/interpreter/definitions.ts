@@ -1,13 +1,13 @@
 /** Evaluates class, enum and namespace declarations. */
-import { once } from '../memoize.js';
-import { boundNames, type Node, type TSESTree } from '../syntax.js';
-import { defineClass, keyName } from './classes.js';
-import { evaluate } from './expressions.js';
-import type { Flow } from './flow.js';
-import { readVariable } from './patterns.js';
-import type { Scope } from './scope.js';
-import { runBlock } from './statements.js';
-import { constant, plainObject, type Value } from './values.js';
+import { once } from '../memoize.ts';
+import { boundNames, type Node, type TSESTree } from '../syntax.ts';
+import { defineClass, keyName } from './classes.ts';
+import { evaluate } from './expressions.ts';
+import type { Flow } from './flow.ts';
+import { readVariable } from './patterns.ts';
+import type { Scope } from './scope.ts';
+import { runBlock } from './statements.ts';
+import { constant, plainObject, type Value } from './values.ts';
 
 export type Definition =
   TSESTree.ClassDeclaration | TSESTree.TSEnumDeclaration | TSESTree.TSModuleDeclaration;

@@ -1,10 +1,10 @@
 /** Resolves the ES module exports of a file. */
-import { once } from '../memoize.js';
-import type { Node, Program } from '../syntax.js';
-import { keyName } from './classes.js';
-import { declaredBy } from './definitions.js';
-import type { Module } from './module.js';
-import { plainObject, type Value } from './values.js';
+import { once } from '../memoize.ts';
+import type { Node, Program } from '../syntax.ts';
+import { keyName } from './classes.ts';
+import { declaredBy } from './definitions.ts';
+import type { Module } from './module.ts';
+import { plainObject, type Value } from './values.ts';
 
 interface ExportTable {
   /** The statement that exports each name. */

@@ -1,22 +1,22 @@
 /** Expressions: one function for each kind of node. */
-import { once } from '../memoize.js';
-import { calledName, isOfType, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
-import { approximate, approximateFallback, isArgument } from './approximations.js';
-import { REGEXP_PROTOTYPE } from './built-in/host.js';
-import { callMethod, callValue, construct } from './calls.js';
-import { defineClass, defineMember, keyName, PARENT, PARENT_CONSTRUCTOR } from './classes.js';
-import { finished, Yielded, type Flow } from './flow.js';
-import { bodyBehind } from './generators.js';
-import { eachItem } from './iteration.js';
-import { nameOfKey } from './keys.js';
-import { lookUp, ownEntries, propertyOf } from './members.js';
-import { asNumber, asString, binary, unary } from './operators.js';
-import { bind, readVariable, referTo } from './patterns.js';
-import type { Scope } from './scope.js';
-import { functionValue } from './statements.js';
-import { defaultArm, defaultConjunct, hasTokenFallback, isEmptyFallback } from './steering.js';
-import { buildsSchema, literalEntriesOf } from './tables.js';
-import { concat, constant, listOf, plainObject, TRUE, UNDEFINED, unknown, type Value } from './values.js';
+import { once } from '../memoize.ts';
+import { calledName, isOfType, unwrapExpression, type Node, type TSESTree } from '../syntax.ts';
+import { approximate, approximateFallback, isArgument } from './approximations.ts';
+import { REGEXP_PROTOTYPE } from './built-in/host.ts';
+import { callMethod, callValue, construct } from './calls.ts';
+import { defineClass, defineMember, keyName, PARENT, PARENT_CONSTRUCTOR } from './classes.ts';
+import { finished, Yielded, type Flow } from './flow.ts';
+import { bodyBehind } from './generators.ts';
+import { eachItem } from './iteration.ts';
+import { nameOfKey } from './keys.ts';
+import { lookUp, ownEntries, propertyOf } from './members.ts';
+import { asNumber, asString, binary, unary } from './operators.ts';
+import { bind, readVariable, referTo } from './patterns.ts';
+import type { Scope } from './scope.ts';
+import { functionValue } from './statements.ts';
+import { defaultArm, defaultConjunct, hasTokenFallback, isEmptyFallback } from './steering.ts';
+import { buildsSchema, literalEntriesOf } from './tables.ts';
+import { concat, constant, listOf, plainObject, TRUE, UNDEFINED, unknown, type Value } from './values.ts';
 
 type Evaluators = {
   readonly [Type in Node['type']]?: (node: Extract<Node, { type: Type }>, scope: Scope) => Flow;

@@ -1,5 +1,5 @@
 /** Calls of functions whose code is not available. */
-import { resultShapeOf } from '../knowledge/result-wrappers.js';
+import { resultShapeOf } from '../knowledge/result-wrappers.ts';
 import {
   boundNames,
   calledName,
@@ -13,17 +13,17 @@ import {
   routeOf,
   type FunctionNode,
   type Node,
-} from '../syntax.js';
-import { recordGuess, relay, relayResult } from './approximations.js';
-import { typeError } from './built-in/errors.js';
-import { callGlobal } from './built-in/globals.js';
-import { gatherAll } from './built-in/promises.js';
-import { lacksMethod } from './built-in/strings.js';
-import { callFunction, isBuiltIn } from './calls.js';
-import { raise } from './flow.js';
-import { pending, reject, rejected, resolve, whenReady } from './promises.js';
-import type { ExternalCall, Run, TraceEvent } from './run.js';
-import { Activation } from './scope.js';
+} from '../syntax.ts';
+import { recordGuess, relay, relayResult } from './approximations.ts';
+import { typeError } from './built-in/errors.ts';
+import { callGlobal } from './built-in/globals.ts';
+import { gatherAll } from './built-in/promises.ts';
+import { lacksMethod } from './built-in/strings.ts';
+import { callFunction, isBuiltIn } from './calls.ts';
+import { raise } from './flow.ts';
+import { pending, reject, rejected, resolve, whenReady } from './promises.ts';
+import type { ExternalCall, Run, TraceEvent } from './run.ts';
+import { Activation } from './scope.ts';
 import {
   fingerprintAll,
   isUndefined,
@@ -32,7 +32,7 @@ import {
   unknown,
   type Function,
   type Value,
-} from './values.js';
+} from './values.ts';
 
 /**
  * Calls an external function. Without a model, it is assumed to call each callback once and to return the first one's

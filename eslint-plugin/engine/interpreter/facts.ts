@@ -1,6 +1,6 @@
 /** Syntactic facts about subtrees, computed once for all runs. */
-import { once } from '../memoize.js';
-import { defineScan } from '../scans.js';
+import { once } from '../memoize.ts';
+import { defineScan } from '../scans.ts';
 import {
   ancestorsOf,
   boundNames,
@@ -17,7 +17,7 @@ import {
   unwrapExpression,
   type Node,
   type TSESTree,
-} from '../syntax.js';
+} from '../syntax.ts';
 
 /** Visits the descendants of a node, skipping the children of those for which the visitor returns false. */
 function walk(node: Node, visit: (node: Node) => boolean): void {

@@ -1,7 +1,7 @@
 /** Caches resolved imports and immutable exports across the runs of one analysis. */
-import { getOrInsert } from '../groups.js';
-import type { Program } from '../syntax.js';
-import type { Value } from './values.js';
+import { getOrInsert } from '../groups.ts';
+import type { Program } from '../syntax.ts';
+import type { Value } from './values.ts';
 
 export interface SourceFile {
   readonly path: string;

@@ -1,5 +1,5 @@
 /** A flow is interpreted code that can suspend: a generator that yields what it awaits and resumes with the result. */
-import type { Value } from './values.js';
+import type { Value } from './values.ts';
 
 /** Distinguishes the program's own `yield` from an `await`. */
 export class Yielded {

@@ -1,5 +1,5 @@
 /** The interpreter folds `TTL - 500` to one number. This remembers the operands, so that a checker can tell what it was computed from. */
-import type { Value } from './values.js';
+import type { Value } from './values.ts';
 
 const operands = new WeakMap<Value, readonly Value[]>();
 

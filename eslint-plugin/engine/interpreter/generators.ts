@@ -1,10 +1,10 @@
 /** Generator objects. */
-import { GeneratorClosed, Stopped, Thrown, Yielded, type Flow } from './flow.js';
-import { iteratorResult } from './iteration.js';
-import { ASYNC_ITERATOR, ITERATOR } from './keys.js';
-import { start } from './promises.js';
-import type { Run } from './run.js';
-import { nativeFunction, plainObject, UNDEFINED, type Instance, type Native, type Value } from './values.js';
+import { GeneratorClosed, Stopped, Thrown, Yielded, type Flow } from './flow.ts';
+import { iteratorResult } from './iteration.ts';
+import { ASYNC_ITERATOR, ITERATOR } from './keys.ts';
+import { start } from './promises.ts';
+import type { Run } from './run.ts';
+import { nativeFunction, plainObject, UNDEFINED, type Instance, type Native, type Value } from './values.ts';
 
 type Step = IteratorResult<Value | Yielded, Value>;
 type Resume = () => Step;

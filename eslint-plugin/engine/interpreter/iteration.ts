@@ -1,13 +1,13 @@
 /** Iteration over lists, iterators and unknown values. */
-import type { Node } from '../syntax.js';
-import { itemsOfCollection } from './built-in/collections.js';
-import { typeError } from './built-in/errors.js';
-import { callMethod } from './calls.js';
-import { raise, type Flow } from './flow.js';
-import { ASYNC_ITERATOR, ITERATOR } from './keys.js';
-import { propertyOf } from './members.js';
-import type { Scope } from './scope.js';
-import { constant, NULL, plainObject, unknown, type Instance, type Value } from './values.js';
+import type { Node } from '../syntax.ts';
+import { itemsOfCollection } from './built-in/collections.ts';
+import { typeError } from './built-in/errors.ts';
+import { callMethod } from './calls.ts';
+import { raise, type Flow } from './flow.ts';
+import { ASYNC_ITERATOR, ITERATOR } from './keys.ts';
+import { propertyOf } from './members.ts';
+import type { Scope } from './scope.ts';
+import { constant, NULL, plainObject, unknown, type Instance, type Value } from './values.ts';
 
 /** The number of items that represent an unknown list. The second one sees the effects of the first. */
 export const ITEMS_OF_MANY = 2;

@@ -1,5 +1,5 @@
 /** The names of properties. */
-import { constant, unknown, type Value } from './values.js';
+import { constant, unknown, type Value } from './values.ts';
 
 /** Prefixes the property names that represent unknown keys, so they cannot collide with literal names. */
 const UNKNOWN_KEY = '\0';

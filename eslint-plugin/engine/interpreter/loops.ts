@@ -1,17 +1,17 @@
 /** Bounded loop unrolling. */
-import { isJump, lastName, nodesOfType, someOwnNode, type Node, type TSESTree } from '../syntax.js';
-import { makeError } from './built-in/errors.js';
-import { evaluate } from './expressions.js';
-import { containsAwait, identifiersIn, writtenIn } from './facts.js';
-import { raise, type Flow } from './flow.js';
-import { eachAwaited, eachItem, ITEMS_OF_MANY } from './iteration.js';
-import { knownEntries } from './members.js';
-import { bind, readVariable } from './patterns.js';
-import { pending } from './promises.js';
-import type { TraceEvent } from './run.js';
-import type { Scope } from './scope.js';
-import { executeStatement, type Completion } from './statements.js';
-import { constant, unknown, type Value } from './values.js';
+import { isJump, lastName, nodesOfType, someOwnNode, type Node, type TSESTree } from '../syntax.ts';
+import { makeError } from './built-in/errors.ts';
+import { evaluate } from './expressions.ts';
+import { containsAwait, identifiersIn, writtenIn } from './facts.ts';
+import { raise, type Flow } from './flow.ts';
+import { eachAwaited, eachItem, ITEMS_OF_MANY } from './iteration.ts';
+import { knownEntries } from './members.ts';
+import { bind, readVariable } from './patterns.ts';
+import { pending } from './promises.ts';
+import type { TraceEvent } from './run.ts';
+import type { Scope } from './scope.ts';
+import { executeStatement, type Completion } from './statements.ts';
+import { constant, unknown, type Value } from './values.ts';
 
 /** Iteration limits: with an unknown condition, with observable effects, and for pure computation. */
 const MAX_OPEN_ROUNDS = 3;

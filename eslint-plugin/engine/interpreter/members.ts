@@ -1,16 +1,16 @@
 /** Reading and writing properties. */
-import type { Node } from '../syntax.js';
-import { readEnvelope } from './approximations.js';
-import { callLater } from './background.js';
-import { typeError } from './built-in/errors.js';
-import { propertyOfGlobal } from './built-in/globals.js';
-import { builtInProperty } from './built-in/index.js';
-import { callFunction, callValue } from './calls.js';
-import { raise } from './flow.js';
-import { inOrder, isUnknownKey, keyOfName, mayHold } from './keys.js';
-import type { Run } from './run.js';
-import type { Scope } from './scope.js';
-import { MARK_OF_B } from './second-request.js';
+import type { Node } from '../syntax.ts';
+import { readEnvelope } from './approximations.ts';
+import { callLater } from './background.ts';
+import { typeError } from './built-in/errors.ts';
+import { propertyOfGlobal } from './built-in/globals.ts';
+import { builtInProperty } from './built-in/index.ts';
+import { callFunction, callValue } from './calls.ts';
+import { raise } from './flow.ts';
+import { inOrder, isUnknownKey, keyOfName, mayHold } from './keys.ts';
+import type { Run } from './run.ts';
+import type { Scope } from './scope.ts';
+import { MARK_OF_B } from './second-request.ts';
 import {
   constant,
   fingerprint,
@@ -25,7 +25,7 @@ import {
   type List,
   type Unknown,
   type Value,
-} from './values.js';
+} from './values.ts';
 
 /** @param key the value of a computed name, with the inputs that the name does not keep */
 export function propertyOf(of: Value, name: string, scope: Scope, key?: Value): Value {

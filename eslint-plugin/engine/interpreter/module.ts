@@ -1,23 +1,23 @@
 /** A file in one run. Its top-level bindings are evaluated on first read. */
-import { getOrInsert } from '../groups.js';
-import { boundNames, type Node, type Program, type TSESTree } from '../syntax.js';
-import { keyName } from './classes.js';
-import { exportLazily } from './common-exports.js';
-import { define } from './definitions.js';
-import { exportOf, hasOnlyDefault } from './exports.js';
-import { evaluate } from './expressions.js';
-import { factoriesIn, mayHaveChanged, writtenIn } from './facts.js';
-import type { Files, SourceFile } from './files.js';
-import type { Flow } from './flow.js';
-import { propertyOf } from './members.js';
-import { bind } from './patterns.js';
-import { finish } from './promises.js';
-import type { Run } from './run.js';
-import { Activation, Scope } from './scope.js';
-import { addAssignedProperties, widenFields } from './services.js';
-import { executeStatement, functionValue } from './statements.js';
-import { bindingsOf, type Declaration } from './top-level.js';
-import { constant, hasFresh, isNullish, plainObject, UNDEFINED, unknown, type Value } from './values.js';
+import { getOrInsert } from '../groups.ts';
+import { boundNames, type Node, type Program, type TSESTree } from '../syntax.ts';
+import { keyName } from './classes.ts';
+import { exportLazily } from './common-exports.ts';
+import { define } from './definitions.ts';
+import { exportOf, hasOnlyDefault } from './exports.ts';
+import { evaluate } from './expressions.ts';
+import { factoriesIn, mayHaveChanged, writtenIn } from './facts.ts';
+import type { Files, SourceFile } from './files.ts';
+import type { Flow } from './flow.ts';
+import { propertyOf } from './members.ts';
+import { bind } from './patterns.ts';
+import { finish } from './promises.ts';
+import type { Run } from './run.ts';
+import { Activation, Scope } from './scope.ts';
+import { addAssignedProperties, widenFields } from './services.ts';
+import { executeStatement, functionValue } from './statements.ts';
+import { bindingsOf, type Declaration } from './top-level.ts';
+import { constant, hasFresh, isNullish, plainObject, UNDEFINED, unknown, type Value } from './values.ts';
 
 export class Module {
   /** Prefixes the ids of this file's values. It is empty for the analysed file. */

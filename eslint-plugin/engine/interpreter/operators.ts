@@ -1,13 +1,13 @@
 /** Operators, on known and unknown values. */
-import type { Node, TSESTree } from '../syntax.js';
-import { refineInText } from './approximations.js';
-import { typeError } from './built-in/errors.js';
-import { callValue } from './calls.js';
-import { raise } from './flow.js';
-import { recordOperands } from './folded-numbers.js';
-import { nameOfKey } from './keys.js';
-import { propertyOf } from './members.js';
-import type { Scope } from './scope.js';
+import type { Node, TSESTree } from '../syntax.ts';
+import { refineInText } from './approximations.ts';
+import { typeError } from './built-in/errors.ts';
+import { callValue } from './calls.ts';
+import { raise } from './flow.ts';
+import { recordOperands } from './folded-numbers.ts';
+import { nameOfKey } from './keys.ts';
+import { propertyOf } from './members.ts';
+import type { Scope } from './scope.ts';
 import {
   bool,
   concat,
@@ -26,7 +26,7 @@ import {
   type Primitive,
   type Reply,
   type Value,
-} from './values.js';
+} from './values.ts';
 
 type Compute = (left: never, right: never) => Primitive;
 

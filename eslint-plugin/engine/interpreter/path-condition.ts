@@ -1,5 +1,5 @@
 /** What the branches taken so far imply about unknown values. It keeps a path consistent without a solver. */
-import { bool, derivesFromListItem, isNullish, truth, type Unknown, type Value } from './values.js';
+import { bool, derivesFromListItem, isNullish, truth, type Unknown, type Value } from './values.ts';
 
 /** Decides `length === 0`, `0 < length` and `length < 1` for a list that is not empty. */
 function testPositiveLength({ name, predicate, from: [left, right] }: Unknown): boolean | null {

@@ -1,13 +1,13 @@
 /** Variable access, assignment and destructuring. */
-import { boundNames, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
-import { readEnvelope } from './approximations.js';
-import { nameOfMember } from './classes.js';
-import { evaluate, member } from './expressions.js';
-import { exposedNamesIn } from './facts.js';
-import type { Flow } from './flow.js';
-import { eachItem } from './iteration.js';
-import { ownEntries, propertyOf, setProperty } from './members.js';
-import type { Scope } from './scope.js';
+import { boundNames, unwrapExpression, type Node, type TSESTree } from '../syntax.ts';
+import { readEnvelope } from './approximations.ts';
+import { nameOfMember } from './classes.ts';
+import { evaluate, member } from './expressions.ts';
+import { exposedNamesIn } from './facts.ts';
+import type { Flow } from './flow.ts';
+import { eachItem } from './iteration.ts';
+import { ownEntries, propertyOf, setProperty } from './members.ts';
+import type { Scope } from './scope.ts';
 import {
   constant,
   fingerprint,
@@ -18,7 +18,7 @@ import {
   UNDEFINED,
   unknown,
   type Value,
-} from './values.js';
+} from './values.ts';
 
 /** `declare` makes the names in this scope; `assign` writes to those that exist. */
 type BindMode = 'declare' | 'assign';

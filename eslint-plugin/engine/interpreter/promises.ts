@@ -1,9 +1,9 @@
 /** Promises and async functions on the simulated event loop. */
-import { catchThrown, Stopped, Thrown, Yielded, type Flow } from './flow.js';
-import { bodyBehind } from './generators.js';
-import { TOO_DEEP, type Run } from './run.js';
-import type { Activation } from './scope.js';
-import { isCallResult, UNDEFINED, type Promised, type Value } from './values.js';
+import { catchThrown, Stopped, Thrown, Yielded, type Flow } from './flow.ts';
+import { bodyBehind } from './generators.ts';
+import { TOO_DEEP, type Run } from './run.ts';
+import type { Activation } from './scope.ts';
+import { isCallResult, UNDEFINED, type Promised, type Value } from './values.ts';
 
 export const pending = (id: string): Promised => ({
   kind: 'promise',

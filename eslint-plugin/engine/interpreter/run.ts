@@ -1,15 +1,15 @@
 /** The state of one run: the branches that it took and the events that it produced. */
-import type { Node, Program } from '../syntax.js';
-import type { CallSite } from './built-in/index.js';
-import type { CallCost } from './call-budget.js';
-import { raise, Stopped } from './flow.js';
-import type { Module } from './module.js';
-import { PathCondition } from './path-condition.js';
-import { Scheduler } from './scheduler.js';
-import type { Scope } from './scope.js';
-import { withoutMark, type SecondRequest } from './second-request.js';
-import { truthFromCompetitor, type Steering } from './steering.js';
-import { unknown, type Class, type Function, type Guess, type Unknown, type Value } from './values.js';
+import type { Node, Program } from '../syntax.ts';
+import type { CallSite } from './built-in/index.ts';
+import type { CallCost } from './call-budget.ts';
+import { raise, Stopped } from './flow.ts';
+import type { Module } from './module.ts';
+import { PathCondition } from './path-condition.ts';
+import { Scheduler } from './scheduler.ts';
+import type { Scope } from './scope.ts';
+import { withoutMark, type SecondRequest } from './second-request.ts';
+import { truthFromCompetitor, type Steering } from './steering.ts';
+import { unknown, type Class, type Function, type Guess, type Unknown, type Value } from './values.ts';
 
 /** A call of a function whose code is not available. */
 export interface ExternalCall extends CallSite {

@@ -5,7 +5,7 @@
  *
  * In the life of a process, time passes in ticks instead: work ends within its tick, and each timer fires at the next one.
  */
-import { ignoreThrown } from './flow.js';
+import { ignoreThrown } from './flow.ts';
 
 /** The virtual duration of external work, chosen to exceed a typical lease. */
 const WORK_MS = 60_000;

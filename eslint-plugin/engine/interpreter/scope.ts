@@ -1,9 +1,9 @@
 /** Lexical scopes and call frames. */
-import { ancestorsOf, isFunction, type FunctionNode, type Node } from '../syntax.js';
-import type { Module } from './module.js';
-import type { Run, TraceEvent } from './run.js';
-import { MARK_OF_B, withoutMark } from './second-request.js';
-import { UNDEFINED, type Request, type Value } from './values.js';
+import { ancestorsOf, isFunction, type FunctionNode, type Node } from '../syntax.ts';
+import type { Module } from './module.ts';
+import type { Run, TraceEvent } from './run.ts';
+import { MARK_OF_B, withoutMark } from './second-request.ts';
+import { UNDEFINED, type Request, type Value } from './values.ts';
 
 interface CallOrigin {
   readonly caller: Activation;

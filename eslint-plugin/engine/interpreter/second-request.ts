@@ -4,8 +4,8 @@
  * What B creates has its own identity, through a mark in its call path. What it receives from outside (arguments and the results of
  * external calls) keeps A's ids, so that both requests work on the same resource and take the same branches.
  */
-import type { Node } from '../syntax.js';
-import { fresh, type Value } from './values.js';
+import type { Node } from '../syntax.ts';
+import { fresh, type Value } from './values.ts';
 
 export const MARK_OF_B = '/B';
 

@@ -1,13 +1,13 @@
 /** Objects that outlive a request: singletons, their injected dependencies, and state that earlier requests may have changed. */
-import type { Node } from '../syntax.js';
-import { callFunction } from './calls.js';
-import { instantiate } from './classes.js';
-import { identifiersIn, implementersIn, mayHaveChanged, propertiesIn, typeNameOf } from './facts.js';
-import { propertyOf, SERVICE } from './members.js';
-import type { Module } from './module.js';
-import { readVariable } from './patterns.js';
-import type { Activation, Scope } from './scope.js';
-import { plainObject, unknown, type Class, type Function, type Instance, type Value } from './values.js';
+import type { Node } from '../syntax.ts';
+import { callFunction } from './calls.ts';
+import { instantiate } from './classes.ts';
+import { identifiersIn, implementersIn, mayHaveChanged, propertiesIn, typeNameOf } from './facts.ts';
+import { propertyOf, SERVICE } from './members.ts';
+import type { Module } from './module.ts';
+import { readVariable } from './patterns.ts';
+import type { Activation, Scope } from './scope.ts';
+import { plainObject, unknown, type Class, type Function, type Instance, type Value } from './values.ts';
 
 /** Makes the mutable fields and collections of a long-lived object unknown, since earlier requests may have changed them. */
 export function widenFields(target: Instance, module: Module): void {

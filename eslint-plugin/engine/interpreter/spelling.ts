@@ -6,8 +6,8 @@
  *     JSON.stringify(id) and  id                     differ if the id is a string
  *     `${host}:${nonce}` and  `${host}:${given}`     may be equal
  */
-import { isString, withoutConversions } from './operators.js';
-import { fingerprint, hasFresh, isApproximate, type Value } from './values.js';
+import { isString, withoutConversions } from './operators.ts';
+import { fingerprint, hasFresh, isApproximate, type Value } from './values.ts';
 
 /** One character, or one symbolic part. */
 interface Piece {

@@ -1,19 +1,19 @@
 /** Statements: one function for each kind of node. */
-import { boundNames, type FunctionNode, type Node, type TSESTree } from '../syntax.js';
-import { approximate } from './approximations.js';
-import { typeError } from './built-in/errors.js';
-import { callMethod } from './calls.js';
-import { define, type Definition } from './definitions.js';
-import { evaluate } from './expressions.js';
-import { finished, GeneratorClosed, raise, rethrow, Stopped, Thrown, type Flow } from './flow.js';
-import { has } from './iteration.js';
-import { ASYNC_DISPOSE, DISPOSE } from './keys.js';
-import { forIn, forOf, loop } from './loops.js';
-import { binary } from './operators.js';
-import { bind, readVariable } from './patterns.js';
-import type { Scope } from './scope.js';
-import { defaultBranch, defaultCase, failsForGoal } from './steering.js';
-import { UNDEFINED, type Function, type Value } from './values.js';
+import { boundNames, type FunctionNode, type Node, type TSESTree } from '../syntax.ts';
+import { approximate } from './approximations.ts';
+import { typeError } from './built-in/errors.ts';
+import { callMethod } from './calls.ts';
+import { define, type Definition } from './definitions.ts';
+import { evaluate } from './expressions.ts';
+import { finished, GeneratorClosed, raise, rethrow, Stopped, Thrown, type Flow } from './flow.ts';
+import { has } from './iteration.ts';
+import { ASYNC_DISPOSE, DISPOSE } from './keys.ts';
+import { forIn, forOf, loop } from './loops.ts';
+import { binary } from './operators.ts';
+import { bind, readVariable } from './patterns.ts';
+import type { Scope } from './scope.ts';
+import { defaultBranch, defaultCase, failsForGoal } from './steering.ts';
+import { UNDEFINED, type Function, type Value } from './values.ts';
 
 /** An abrupt completion; null if the next statement runs. */
 export type Completion =

@@ -14,14 +14,14 @@ import {
   unwrapExpression,
   type Node,
   type TSESTree,
-} from '../syntax.js';
-import { isArgument } from './approximations.js';
-import { declaredBy } from './definitions.js';
-import { identifiersIn } from './facts.js';
-import { readVariable } from './patterns.js';
-import type { Run } from './run.js';
-import type { Scope } from './scope.js';
-import { hasFresh, isClock, isNullish, leavesOf, unknown, type Value } from './values.js';
+} from '../syntax.ts';
+import { isArgument } from './approximations.ts';
+import { declaredBy } from './definitions.ts';
+import { identifiersIn } from './facts.ts';
+import { readVariable } from './patterns.ts';
+import type { Run } from './run.ts';
+import type { Scope } from './scope.ts';
+import { hasFresh, isClock, isNullish, leavesOf, unknown, type Value } from './values.ts';
 
 /** The part of a plan that selects the path. */
 export interface Steering {

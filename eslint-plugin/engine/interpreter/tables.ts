@@ -2,12 +2,12 @@
  * Summarises the entries of a module's tables once, because each run loads its imports anew. A project's environment, request and
  * database schemas would otherwise take a third of all steps.
  */
-import { appliesSchema, isSchemaPackage } from '../knowledge/schemas.js';
-import { once } from '../memoize.js';
-import { ancestorsOf, calledName, isFunction, type Node, type TSESTree } from '../syntax.js';
-import { keyName } from './classes.js';
-import { bindingsOf, requiredSource } from './top-level.js';
-import { constant, type Value } from './values.js';
+import { appliesSchema, isSchemaPackage } from '../knowledge/schemas.ts';
+import { once } from '../memoize.ts';
+import { ancestorsOf, calledName, isFunction, type Node, type TSESTree } from '../syntax.ts';
+import { keyName } from './classes.ts';
+import { bindingsOf, requiredSource } from './top-level.ts';
+import { constant, type Value } from './values.ts';
 
 /** The entries of an object that holds nothing but strings and numbers; null for any other object. */
 export const literalEntriesOf = once(

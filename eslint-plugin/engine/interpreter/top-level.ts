@@ -1,5 +1,5 @@
 /** Indexes a file's top-level bindings once, so that a run pays only for those that it reads. */
-import { once } from '../memoize.js';
+import { once } from '../memoize.ts';
 import {
   boundNames,
   calledName,
@@ -9,10 +9,10 @@ import {
   type Node,
   type Program,
   type TSESTree,
-} from '../syntax.js';
-import { keyName } from './classes.js';
-import { declaredBy, type Definition } from './definitions.js';
-import { identifiersIn, writtenIn } from './facts.js';
+} from '../syntax.ts';
+import { keyName } from './classes.ts';
+import { declaredBy, type Definition } from './definitions.ts';
+import { identifiersIn, writtenIn } from './facts.ts';
 
 export type Declaration =
   | Definition

@@ -2,8 +2,8 @@
  * The kinds of symbolic value: concrete, freshly generated, or unknown.
  * Values with the same `id` are the same. Ids derive from source positions, so values can be compared across runs.
  */
-import type { ClassNode, FunctionNode, Node } from '../syntax.js';
-import type { Activation, Scope } from './scope.js';
+import type { ClassNode, FunctionNode, Node } from '../syntax.ts';
+import type { Activation, Scope } from './scope.ts';
 
 export type Primitive = string | number | bigint | boolean | null | undefined;
 

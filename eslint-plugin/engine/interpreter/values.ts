@@ -11,10 +11,10 @@ import type {
   Unknown,
   Value,
   Native,
-} from './value-kinds.js';
-import type { Guess } from './values.js';
+} from './value-kinds.ts';
+import type { Guess } from './values.ts';
 
-export type * from './value-kinds.js';
+export type * from './value-kinds.ts';
 
 const MAX_ID_LENGTH = 240;
 const MAX_PARTS = 64;

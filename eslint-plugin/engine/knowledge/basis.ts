@@ -1,6 +1,6 @@
 /** What the status of an obligation rests on: a run, an assumption, or something that could not be followed. */
-import type { Node } from '../syntax.js';
-import type { Obligation } from './obligations.js';
+import type { Node } from '../syntax.ts';
+import type { Obligation } from './obligations.ts';
 
 /** A `gap` makes the lock undecided. */
 type BasisKind = 'run' | 'assumption' | 'gap';

@@ -1,6 +1,6 @@
 /** The Redis clients, with their packages and spellings, and objects that only look like one. */
-import { commandSpec, TTL_OPTIONS, type CommandKind } from './commands.js';
-import { isKeyword, type Keyword } from './options.js';
+import { commandSpec, TTL_OPTIONS, type CommandKind } from './commands.ts';
+import { isKeyword, type Keyword } from './options.ts';
 
 /** `lockproof` is no client, but sends commands too. */
 export type ClientLibrary =

@@ -1,6 +1,6 @@
 /** Maps the method names of clients and their wrappers to Redis command names. */
-import { memoizeByName } from '../memoize.js';
-import { commandsOfKind, SET_IF_MISSING } from './commands.js';
+import { memoizeByName } from '../memoize.ts';
+import { commandsOfKind, SET_IF_MISSING } from './commands.ts';
 
 /** Methods that are a command under another name. `setNX`, `SETNX` and `setnxAsync` are `setnx` without this table. */
 const ALIASES: Readonly<Record<string, string>> = {

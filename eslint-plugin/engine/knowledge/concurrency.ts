@@ -2,7 +2,7 @@
  * How often, and how concurrently, frameworks call application code. A documented API can justify an assumption. A name that only
  * suggests that calls never overlap withholds a report, but leaves the lock undecided.
  */
-import { words } from './vocabulary.js';
+import { words } from './vocabulary.ts';
 
 /** A function or class that calls its callback for each request, job or tick. */
 export const isRegistrationName = words(

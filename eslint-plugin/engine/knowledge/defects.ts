@@ -1,8 +1,8 @@
 /** The kinds of lock defect that the checkers report. */
-import type { Node } from '../syntax.js';
-import type { GapName } from './basis.js';
-import type { Fact } from './facts.js';
-import type { Obligation } from './obligations.js';
+import type { Node } from '../syntax.ts';
+import type { GapName } from './basis.ts';
+import type { Fact } from './facts.ts';
+import type { Obligation } from './obligations.ts';
 
 type Trait =
   /** A release cannot tell A's lock from B's, or is not sent. */

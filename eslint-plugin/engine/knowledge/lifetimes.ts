@@ -1,5 +1,5 @@
 /** The three ways in which a lock is held, and what follows from each. */
-import type { Defect } from './defects.js';
+import type { Defect } from './defects.ts';
 
 /**
  * For how long a lock is held, and so who owns it:

@@ -1,5 +1,5 @@
 /** The options of Redis commands, as the server reads them. `clients.ts` has the spellings of the clients. */
-import { TTL_OPTIONS } from './commands.js';
+import { TTL_OPTIONS } from './commands.ts';
 
 /** A command takes one keyword of each group. */
 type Group = 'condition' | 'expiry' | 'length' | 'reply';

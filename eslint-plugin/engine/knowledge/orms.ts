@@ -1,5 +1,5 @@
 /** The ORMs and drivers whose reads, writes and transactions are recognised. Calls are matched by name, in any case. */
-import { memoizeByName } from '../memoize.js';
+import { memoizeByName } from '../memoize.ts';
 
 /** `begin` with a callback commits when the callback ends. `reload` reads into an existing entity. */
 export type Operation = 'begin' | 'commit' | 'rollback' | 'read' | 'reload' | 'insert' | 'update' | 'lockRow';

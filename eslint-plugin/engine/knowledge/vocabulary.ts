@@ -2,7 +2,7 @@
  * The name heuristics of all stages and languages. Names are split into words first, so `concert` does not match `once`, nor `block`
  * `lock`. They are weak evidence: the classifier ranks behaviour above them.
  */
-import { memoizeByName } from '../memoize.js';
+import { memoizeByName } from '../memoize.ts';
 
 type NameTest = (name: string | null | undefined) => boolean;
 

@@ -1,6 +1,6 @@
 /** Heuristic: which calls under a lock may change what the lock protects. A call may, unless its name or SQL shows otherwise. */
-import { commandSpec } from './commands.js';
-import { isBookkeepingName, operationOfMethod, operationOfSql, type Operation } from './orms.js';
+import { commandSpec } from './commands.ts';
+import { isBookkeepingName, operationOfMethod, operationOfSql, type Operation } from './orms.ts';
 
 const HARMLESS: ReadonlySet<Operation | undefined> = new Set(['read', 'reload', 'lockRow', 'rollback']);
 

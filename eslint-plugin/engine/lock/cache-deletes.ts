@@ -1,11 +1,11 @@
 /** Tells a store's `drop(key)` that only a cache calls from the release of the locks which go through the same store's `add(key)`. */
-import { commandSpec } from '../knowledge/commands.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
-import { dependsOnInput, patternOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { comparesToken } from '../explore/commands.js';
-import { callerNames } from '../explore/names.js';
-import type { AnalysisContext } from '../explore/trace.js';
+import { commandSpec } from '../knowledge/commands.ts';
+import { hasLockWord } from '../knowledge/vocabulary.ts';
+import { dependsOnInput, patternOf } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { comparesToken } from '../explore/commands.ts';
+import { callerNames } from '../explore/names.ts';
+import type { AnalysisContext } from '../explore/trace.ts';
 
 /** True if no caller passes a blind delete the key of one of these acquires. Asking them takes a search, which a name with a lock word spares. */
 export function deletesOnlyOtherKeys(

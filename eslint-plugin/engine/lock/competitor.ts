@@ -1,14 +1,14 @@
 /** What request A does to a key that B holds. */
-import { initialValue, meetsCompetitor, shareKey, wasRefused } from '../explore/commands.js';
-import { findForceTest, wordsOf } from '../explore/names.js';
-import { commandsOfStep } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { isParameter } from '../interpreter/values.js';
-import { isForceFlag } from '../knowledge/vocabulary.js';
-import { someInput } from '../models/databases/queries.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { contains } from '../syntax.js';
-import { hasEffect, listUses, type KeyUse } from './uses.js';
+import { initialValue, meetsCompetitor, shareKey, wasRefused } from '../explore/commands.ts';
+import { findForceTest, wordsOf } from '../explore/names.ts';
+import { commandsOfStep } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { isParameter } from '../interpreter/values.ts';
+import { isForceFlag } from '../knowledge/vocabulary.ts';
+import { someInput } from '../models/databases/queries.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { contains } from '../syntax.ts';
+import { hasEffect, listUses, type KeyUse } from './uses.ts';
 
 /**
  * True behind `if (force)`, unless the holder releases its own key and no caller has asked for the force: the program then sets that

@@ -1,13 +1,13 @@
 /** Replays a path while request B holds the lock, and compares it with the baseline. */
-import { callStack } from '../explore/call-stack.js';
-import { initialValue, namesKey } from '../explore/commands.js';
-import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { countOccurrences } from '../groups.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { contains, type Node } from '../syntax.js';
-import type { KeyOnPath } from './key-on-path.js';
+import { callStack } from '../explore/call-stack.ts';
+import { initialValue, namesKey } from '../explore/commands.ts';
+import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { countOccurrences } from '../groups.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { contains, type Node } from '../syntax.ts';
+import type { KeyOnPath } from './key-on-path.ts';
 
 export interface ContendedRun {
   readonly trace: Trace;

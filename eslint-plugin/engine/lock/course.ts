@@ -1,15 +1,15 @@
 /** What the request that acquires a key does on one path: its work, and its release if it has one. */
-import { runsAtExit } from '../explore/call-stack.js';
-import { comparesToken } from '../explore/commands.js';
-import { isSameRequest, stepOf } from '../explore/trace-queries.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, somePart, type Value } from '../interpreter/values.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import type { KeyOnPath } from './key-on-path.js';
-import { listMissedDeletes } from './key.js';
-import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.js';
-import { marksAsDone, triesToRelease } from './uses.js';
-import { listWorkEvents, workUnder } from './work.js';
+import { runsAtExit } from '../explore/call-stack.ts';
+import { comparesToken } from '../explore/commands.ts';
+import { isSameRequest, stepOf } from '../explore/trace-queries.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { derivesFrom, somePart, type Value } from '../interpreter/values.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import type { KeyOnPath } from './key-on-path.ts';
+import { listMissedDeletes } from './key.ts';
+import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.ts';
+import { marksAsDone, triesToRelease } from './uses.ts';
+import { listWorkEvents, workUnder } from './work.ts';
 
 /** One path of the acquiring request. */
 export interface Course {

@@ -1,17 +1,17 @@
 /** Tells the keys that a request writes as data from those that it may mean to acquire. */
-import { callStack } from '../explore/call-stack.js';
-import { creationKind } from '../explore/commands.js';
-import { readBeforeAcquire } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { groupBy } from '../groups.js';
-import type { Branch } from '../interpreter/run.js';
-import { isCallResult, isClock, leavesOf, somePart } from '../interpreter/values.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
-import { sharedPattern } from '../models/redis/keys.js';
-import type { KeyState } from '../models/redis/server.js';
-import { someNode, type Node } from '../syntax.js';
-import { containsFreshRandom, inputsOf, isRecord, listVariableParts } from './stored-value.js';
-import { commandsWith, listKeyUses } from './uses.js';
+import { callStack } from '../explore/call-stack.ts';
+import { creationKind } from '../explore/commands.ts';
+import { readBeforeAcquire } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { groupBy } from '../groups.ts';
+import type { Branch } from '../interpreter/run.ts';
+import { isCallResult, isClock, leavesOf, somePart } from '../interpreter/values.ts';
+import { hasLockWord } from '../knowledge/vocabulary.ts';
+import { sharedPattern } from '../models/redis/keys.ts';
+import type { KeyState } from '../models/redis/server.ts';
+import { someNode, type Node } from '../syntax.ts';
+import { containsFreshRandom, inputsOf, isRecord, listVariableParts } from './stored-value.ts';
+import { commandsWith, listKeyUses } from './uses.ts';
 
 export interface WrittenKey {
   readonly pattern: string;

@@ -1,9 +1,9 @@
 /** Finds the `return` by which a function leaves its lock to its caller, as in `if (!callback) return true`. */
-import { callStack } from '../explore/call-stack.js';
-import { isSameRequest } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { Node } from '../syntax.js';
-import { listKeyUses, triesToRelease } from './uses.js';
+import { callStack } from '../explore/call-stack.ts';
+import { isSameRequest } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { Node } from '../syntax.ts';
+import { listKeyUses, triesToRelease } from './uses.ts';
 
 export interface Handover {
   readonly exit: Node;

@@ -1,11 +1,11 @@
 /** One key on one explored path, which is what this stage describes and the later ones judge. */
-import { execute } from '../explore/execute.js';
-import type { Plan } from '../explore/plan.js';
-import { isSameRequest } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { tracesWithKey } from './trace-index.js';
-import { hasEffect, isCompareAndSet, isPartOfAcquire, listKeyUses, type KeyUse } from './uses.js';
+import { execute } from '../explore/execute.ts';
+import type { Plan } from '../explore/plan.ts';
+import { isSameRequest } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { tracesWithKey } from './trace-index.ts';
+import { hasEffect, isCompareAndSet, isPartOfAcquire, listKeyUses, type KeyUse } from './uses.ts';
 
 export interface KeyOnPath {
   readonly baselineTrace: Trace;

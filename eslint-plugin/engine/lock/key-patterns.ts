@@ -1,6 +1,6 @@
 /** Relations between key patterns such as `job:lock:*`, in which `*` is a hole for a run-time value. */
-import { matchesGlob } from '../glob.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
+import { matchesGlob } from '../glob.ts';
+import { hasLockWord } from '../knowledge/vocabulary.ts';
 
 /** False for a bare id or word, which a program may also use for other things than the key. */
 export const isDistinctive = (text: string): boolean => /\w[:_./-]|[:_./-]\w|[a-z][A-Z]/.test(text);

@@ -1,10 +1,10 @@
 /** Decides whether two keys are the same, different or unknown, for the engine, the project and the fixer. */
-import { isNamespaced } from '../explore/pairs.js';
-import { matchEitherWay, matchesGlob } from '../glob.js';
-import type { Value } from '../interpreter/values.js';
-import { blankUnknowns, patternOf, sharedPattern, symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, Effect } from '../models/redis/server.js';
-import { covers, mayOverlap } from './key-patterns.js';
+import { isNamespaced } from '../explore/pairs.ts';
+import { matchEitherWay, matchesGlob } from '../glob.ts';
+import type { Value } from '../interpreter/values.ts';
+import { blankUnknowns, patternOf, sharedPattern, symbolicKeyOf } from '../models/redis/keys.ts';
+import type { Command, Effect } from '../models/redis/server.ts';
+import { covers, mayOverlap } from './key-patterns.ts';
 
 /** What is known of a key, from a run or from the syntax. */
 export interface KeyReading {

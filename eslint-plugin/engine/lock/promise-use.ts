@@ -1,5 +1,5 @@
 /** What the code around a call does with its result. */
-import { calledName, isPromiseMethod, rejectionHandlerOf, unwrapExpression, type Node } from '../syntax.js';
+import { calledName, isPromiseMethod, rejectionHandlerOf, unwrapExpression, type Node } from '../syntax.ts';
 
 /** `voided` is a deliberate `dropped`. `kept` stands for any use that cannot be followed. */
 export type PromiseUse = 'awaited' | 'returned' | 'caught' | 'dropped' | 'voided' | 'kept';

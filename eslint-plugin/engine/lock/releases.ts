@@ -1,11 +1,11 @@
 /** Decides whether a release ends a section, or rolls back a key that its request would otherwise have kept. */
-import { listSites } from '../explore/call-stack.js';
-import { isSettled, listChoices, type Choice } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { identifiersIn } from '../interpreter/facts.js';
-import type { Branch, TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, type Value } from '../interpreter/values.js';
-import type { Command } from '../models/redis/server.js';
+import { listSites } from '../explore/call-stack.ts';
+import { isSettled, listChoices, type Choice } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { identifiersIn } from '../interpreter/facts.ts';
+import type { Branch, TraceEvent } from '../interpreter/run.ts';
+import { derivesFrom, type Value } from '../interpreter/values.ts';
+import type { Command } from '../models/redis/server.ts';
 import {
   ancestorsOf,
   contains,
@@ -13,9 +13,9 @@ import {
   parameterNames,
   protectedBlockOf,
   type Node,
-} from '../syntax.js';
-import type { Course } from './course.js';
-import { isMadeOfInputs } from './stored-value.js';
+} from '../syntax.ts';
+import type { Course } from './course.ts';
+import { isMadeOfInputs } from './stored-value.ts';
 
 const ROLES = {
   afterFailure: 'rollback',

@@ -1,7 +1,7 @@
 /** Queries on the value that a key stores. */
-import { readsValue } from '../explore/control-dependence.js';
-import { wordsOf } from '../explore/names.js';
-import type { Trace } from '../explore/trace.js';
+import { readsValue } from '../explore/control-dependence.ts';
+import { wordsOf } from '../explore/names.ts';
+import type { Trace } from '../explore/trace.ts';
 import {
   derivesFrom,
   hasFresh,
@@ -11,12 +11,12 @@ import {
   somePart,
   type Fresh,
   type Value,
-} from '../interpreter/values.js';
-import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.js';
-import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import type { KeyOnPath } from './key-on-path.js';
-import { tracesWithKey } from './trace-index.js';
+} from '../interpreter/values.ts';
+import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.ts';
+import { isSpecificPattern, patternOf } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import type { KeyOnPath } from './key-on-path.ts';
+import { tracesWithKey } from './trace-index.ts';
 
 /** The random parts of a value that this request has generated. */
 export const listRandomParts = (value: Value): Fresh[] =>

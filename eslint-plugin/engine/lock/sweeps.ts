@@ -6,18 +6,18 @@
  *     if (Date.now() - job.startedAt > LIMIT) await redis.del(`lock:${job.id}`);        a sweep
  *     for (const { id } of await db.listSeats(order)) await redis.del(`lock:${id}`);    the release of one order's keys
  */
-import { enclosingHandler } from '../explore/call-stack.js';
-import { comparesToken } from '../explore/commands.js';
-import { followsOwnerComparison } from '../explore/roles.js';
-import { commandsOfStep, isSettled, stepOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { Branch, TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, isClock, isListItem, leavesOf, somePart, type Value } from '../interpreter/values.js';
-import { dependsOnInput, patternOf } from '../models/redis/keys.js';
-import { keysWith, type Command } from '../models/redis/server.js';
-import { ancestorsInFunction, contains, isInFinally, isJump, statementsOf } from '../syntax.js';
-import { inputsOf } from './stored-value.js';
-import { listUses, triesToRelease } from './uses.js';
+import { enclosingHandler } from '../explore/call-stack.ts';
+import { comparesToken } from '../explore/commands.ts';
+import { followsOwnerComparison } from '../explore/roles.ts';
+import { commandsOfStep, isSettled, stepOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { Branch, TraceEvent } from '../interpreter/run.ts';
+import { derivesFrom, isClock, isListItem, leavesOf, somePart, type Value } from '../interpreter/values.ts';
+import { dependsOnInput, patternOf } from '../models/redis/keys.ts';
+import { keysWith, type Command } from '../models/redis/server.ts';
+import { ancestorsInFunction, contains, isInFinally, isJump, statementsOf } from '../syntax.ts';
+import { inputsOf } from './stored-value.ts';
+import { listUses, triesToRelease } from './uses.ts';
 
 export function sweepsKeys(command: Command, trace: Trace): boolean {
   const keys = listUses(command).flatMap((use) => (triesToRelease(use) ? use.effect.key : []));

@@ -1,5 +1,5 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
-import { initialValue } from '../explore/commands.js';
+import { initialValue } from '../explore/commands.ts';
 import {
   hasFresh,
   hasUnknownSpread,
@@ -10,14 +10,14 @@ import {
   type FreshSource,
   type Unknown,
   type Value,
-} from '../interpreter/values.js';
-import { isHttpRequestName, isRequestContextName } from '../knowledge/concurrency.js';
-import type { Defect } from '../knowledge/defects.js';
-import { keepsPrecision } from '../knowledge/generators.js';
-import { isBusinessName, isDurationName, isOwnerName } from '../knowledge/vocabulary.js';
-import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.js';
-import { dependsOnInput } from '../models/redis/keys.js';
-import type { KeyState } from '../models/redis/server.js';
+} from '../interpreter/values.ts';
+import { isHttpRequestName, isRequestContextName } from '../knowledge/concurrency.ts';
+import type { Defect } from '../knowledge/defects.ts';
+import { keepsPrecision } from '../knowledge/generators.ts';
+import { isBusinessName, isDurationName, isOwnerName } from '../knowledge/vocabulary.ts';
+import { containsFreshRandom, inputsOf, listVariableParts } from './stored-value.ts';
+import { dependsOnInput } from '../models/redis/keys.ts';
+import type { KeyState } from '../models/redis/server.ts';
 
 /** Where the parts of a token come from. */
 export type TokenSources = ReadonlySet<FreshSource | 'shared' | 'external' | 'id' | 'same'>;

@@ -1,7 +1,7 @@
 /** Indexes a file's traces by key, so that the cost of one lock does not grow with the number of locks. */
-import type { Trace } from '../explore/trace.js';
-import { once } from '../memoize.js';
-import { patternOf } from '../models/redis/keys.js';
+import type { Trace } from '../explore/trace.ts';
+import { once } from '../memoize.ts';
+import { patternOf } from '../models/redis/keys.ts';
 
 const indexByPattern = once((traces: readonly Trace[]) => {
   const index = new Map<string, Set<Trace>>();

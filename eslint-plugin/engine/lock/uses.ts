@@ -1,10 +1,10 @@
 /** Which commands acquire, renew and release a key. */
-import { entryOf } from '../explore/call-stack.js';
-import { actsOn, comparesToken, creationKind, initialValue, valueArgument } from '../explore/commands.js';
-import { listCommandsAfterAcquire } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { derivesFrom, leavesOf } from '../interpreter/values.js';
-import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.js';
+import { entryOf } from '../explore/call-stack.ts';
+import { actsOn, comparesToken, creationKind, initialValue, valueArgument } from '../explore/commands.ts';
+import { listCommandsAfterAcquire } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { derivesFrom, leavesOf } from '../interpreter/values.ts';
+import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.ts';
 
 /** One effect of a command on the key. */
 export interface KeyUse {

@@ -9,23 +9,23 @@ import {
   hasSameCalls,
   locateEvent,
   type Located,
-} from '../explore/call-stack.js';
-import { actsOn } from '../explore/commands.js';
-import { lastSegment } from '../explore/path.js';
-import { isSettled, settledAt, stepOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import type { Activation } from '../interpreter/scope.js';
-import { derivesFrom, fingerprint, isParameter, type Value } from '../interpreter/values.js';
-import { canonicalName } from '../knowledge/command-aliases.js';
-import { commandSpec } from '../knowledge/commands.js';
-import { mayWrite } from '../knowledge/writes.js';
-import { queriesOf } from '../models/databases/queries.js';
-import { calleePath } from '../models/platform.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { contains, lastName } from '../syntax.js';
-import { promiseUseOf } from './promise-use.js';
+} from '../explore/call-stack.ts';
+import { actsOn } from '../explore/commands.ts';
+import { lastSegment } from '../explore/path.ts';
+import { isSettled, settledAt, stepOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import type { Activation } from '../interpreter/scope.ts';
+import { derivesFrom, fingerprint, isParameter, type Value } from '../interpreter/values.ts';
+import { canonicalName } from '../knowledge/command-aliases.ts';
+import { commandSpec } from '../knowledge/commands.ts';
+import { mayWrite } from '../knowledge/writes.ts';
+import { queriesOf } from '../models/databases/queries.ts';
+import { calleePath } from '../models/platform.ts';
+import { symbolicKeyOf } from '../models/redis/keys.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { contains, lastName } from '../syntax.ts';
+import { promiseUseOf } from './promise-use.ts';
 
 export interface Work extends Located {
   /** A `callback` is a function that the unknown caller has passed. A `write` changes state in the process. */

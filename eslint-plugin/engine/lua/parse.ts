@@ -1,6 +1,6 @@
 /** Lua 5.1, the language of Redis scripts, from text to a syntax tree. */
-import { memoizeByName } from '../memoize.js';
-import type { lua } from './ast.js';
+import { memoizeByName } from '../memoize.ts';
+import type { lua } from './ast.ts';
 import luaparse from './luaparse.cjs';
 
 export type LuaParse =

@@ -1,17 +1,17 @@
 /** Runs a Redis script on values that may be unknown, against a simulated server. */
-import { NotConcrete } from '../interpreter/built-in/regexp.js';
-import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.js';
-import { once } from '../memoize.js';
-import { isCall, nodesIn, rangeOf, stringValue, type lua } from './ast.js';
-import { callValue } from './interpreter/calls.js';
-import { LuaError, RuntimeError, TooLong } from './interpreter/errors.js';
-import { runBody } from './interpreter/execute.js';
-import { GLOBALS } from './interpreter/library/index.js';
-import { raiseScriptError, toReply } from './interpreter/library/redis.js';
-import { Scope } from './interpreter/scope.js';
-import { Script, type ScriptHost } from './interpreter/script.js';
-import { at, sequence, type Lua } from './interpreter/values.js';
-import { holeName, parseLua } from './parse.js';
+import { NotConcrete } from '../interpreter/built-in/regexp.ts';
+import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.ts';
+import { once } from '../memoize.ts';
+import { isCall, nodesIn, rangeOf, stringValue, type lua } from './ast.ts';
+import { callValue } from './interpreter/calls.ts';
+import { LuaError, RuntimeError, TooLong } from './interpreter/errors.ts';
+import { runBody } from './interpreter/execute.ts';
+import { GLOBALS } from './interpreter/library/index.ts';
+import { raiseScriptError, toReply } from './interpreter/library/redis.ts';
+import { Scope } from './interpreter/scope.ts';
+import { Script, type ScriptHost } from './interpreter/script.ts';
+import { at, sequence, type Lua } from './interpreter/values.ts';
+import { holeName, parseLua } from './parse.ts';
 
 /**
  * Runs a script as EVAL does.

@@ -1,8 +1,8 @@
 /** Models `AsyncLocalStorage`. A store belongs to the call that `run` makes, and to everything that this call starts. */
-import { callValue } from '../interpreter/calls.js';
-import type { ExternalCall } from '../interpreter/run.js';
-import { Activation, Scope } from '../interpreter/scope.js';
-import type { Value } from '../interpreter/values.js';
+import { callValue } from '../interpreter/calls.ts';
+import type { ExternalCall } from '../interpreter/run.ts';
+import { Activation, Scope } from '../interpreter/scope.ts';
+import type { Value } from '../interpreter/values.ts';
 
 /** The frames of `run`, each with the id of its storage. */
 const contexts = new WeakMap<Activation, { readonly storage: string; readonly store: Value }>();

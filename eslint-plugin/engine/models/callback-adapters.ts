@@ -1,8 +1,8 @@
 /** Models `util.promisify` and `util.callbackify` around a function of the project. The model of a client takes both styles by itself. */
-import { callValue } from '../interpreter/calls.js';
-import { pending, reject, rejectOnThrow, resolve, whenReady } from '../interpreter/promises.js';
-import type { Adapter } from '../interpreter/value-kinds.js';
-import { nativeFunction, NULL, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
+import { callValue } from '../interpreter/calls.ts';
+import { pending, reject, rejectOnThrow, resolve, whenReady } from '../interpreter/promises.ts';
+import type { Adapter } from '../interpreter/value-kinds.ts';
+import { nativeFunction, NULL, UNDEFINED, unknown, type Value } from '../interpreter/values.ts';
 
 const promisify: Adapter = (call, args, site, { run, activation }) => {
   const promise = pending(activation.idAt(site));

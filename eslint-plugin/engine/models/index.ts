@@ -1,18 +1,18 @@
 /** Dispatches the external calls of one run to the models. */
-import type { ExternalCall } from '../interpreter/run.js';
-import type { Unknown, Value } from '../interpreter/values.js';
-import { callAsyncStorage } from './async-context.js';
-import { JobQueues } from './job-queues.js';
-import { Libraries } from './libraries/index.js';
-import { callOpaqueWrapper } from './opaque-wrapper.js';
-import { Platform, platformMember } from './platform.js';
-import { ProcessEvents } from './process-events.js';
-import { Clients } from './redis/client.js';
-import { readScriptFile } from './redis/script-files.js';
-import { Scripts, type ScriptDefinitions } from './redis/scripts.js';
-import { Server, type ServerFaults } from './redis/server.js';
-import { callResultWrapper } from './result-wrappers.js';
-import { callWrapper, type Wrapper } from './wrappers.js';
+import type { ExternalCall } from '../interpreter/run.ts';
+import type { Unknown, Value } from '../interpreter/values.ts';
+import { callAsyncStorage } from './async-context.ts';
+import { JobQueues } from './job-queues.ts';
+import { Libraries } from './libraries/index.ts';
+import { callOpaqueWrapper } from './opaque-wrapper.ts';
+import { Platform, platformMember } from './platform.ts';
+import { ProcessEvents } from './process-events.ts';
+import { Clients } from './redis/client.ts';
+import { readScriptFile } from './redis/script-files.ts';
+import { Scripts, type ScriptDefinitions } from './redis/scripts.ts';
+import { Server, type ServerFaults } from './redis/server.ts';
+import { callResultWrapper } from './result-wrappers.ts';
+import { callWrapper, type Wrapper } from './wrappers.ts';
 
 export interface ProjectSettings {
   /** The installed major versions of clients and lock libraries, by package. */

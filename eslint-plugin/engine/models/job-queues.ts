@@ -1,12 +1,12 @@
 /** Models BullMQ's and Bull's events: a job and the `completed` or `failed` listeners after it are one request. */
-import { BACKGROUND } from '../interpreter/background.js';
-import { callValue } from '../interpreter/calls.js';
-import { ignoreThrown } from '../interpreter/flow.js';
-import { whenReady } from '../interpreter/promises.js';
-import type { ExternalCall } from '../interpreter/run.js';
-import { Scope } from '../interpreter/scope.js';
-import { unknown, type Function, type Primitive, type Value } from '../interpreter/values.js';
-import type { Node } from '../syntax.js';
+import { BACKGROUND } from '../interpreter/background.ts';
+import { callValue } from '../interpreter/calls.ts';
+import { ignoreThrown } from '../interpreter/flow.ts';
+import { whenReady } from '../interpreter/promises.ts';
+import type { ExternalCall } from '../interpreter/run.ts';
+import { Scope } from '../interpreter/scope.ts';
+import { unknown, type Function, type Primitive, type Value } from '../interpreter/values.ts';
+import type { Node } from '../syntax.ts';
 
 interface Listener {
   readonly queue: string;

@@ -2,13 +2,13 @@
  * Models a lock wrapper whose code is unavailable, by its name: `locks.acquireLock(key, owner, ttl)`. Only the key and
  * the owner are known, not how it refuses or renews.
  */
-import { fulfilled } from '../interpreter/promises.js';
-import type { ExternalCall } from '../interpreter/run.js';
-import { TRUE, unknown, type Value } from '../interpreter/values.js';
-import { hasLockWord, isWrapperAcquireName, isWrapperReleaseName } from '../knowledge/vocabulary.js';
-import { memoizeByName } from '../memoize.js';
-import { beginCommand } from './redis/begin.js';
-import type { Server } from './redis/server.js';
+import { fulfilled } from '../interpreter/promises.ts';
+import type { ExternalCall } from '../interpreter/run.ts';
+import { TRUE, unknown, type Value } from '../interpreter/values.ts';
+import { hasLockWord, isWrapperAcquireName, isWrapperReleaseName } from '../knowledge/vocabulary.ts';
+import { memoizeByName } from '../memoize.ts';
+import { beginCommand } from './redis/begin.ts';
+import type { Server } from './redis/server.ts';
 
 /** The `library` of such a wrapper's commands. */
 export const OPAQUE_WRAPPER = 'opaque wrapper';

@@ -1,14 +1,14 @@
 /** Name heuristics for platform calls: logging, clocks, id generators, timers and events. */
-import { recordGuess } from '../interpreter/approximations.js';
-import { BACKGROUND, callLater } from '../interpreter/background.js';
-import type { CallSite } from '../interpreter/built-in/index.js';
-import { callValue } from '../interpreter/calls.js';
-import { functionsIn, hasInlineFunction } from '../interpreter/external-calls.js';
-import { ignoreThrown, raise } from '../interpreter/flow.js';
-import { setProperty } from '../interpreter/members.js';
-import { bind } from '../interpreter/patterns.js';
-import { finish, pending, resolve } from '../interpreter/promises.js';
-import type { ExternalCall, Run } from '../interpreter/run.js';
+import { recordGuess } from '../interpreter/approximations.ts';
+import { BACKGROUND, callLater } from '../interpreter/background.ts';
+import type { CallSite } from '../interpreter/built-in/index.ts';
+import { callValue } from '../interpreter/calls.ts';
+import { functionsIn, hasInlineFunction } from '../interpreter/external-calls.ts';
+import { ignoreThrown, raise } from '../interpreter/flow.ts';
+import { setProperty } from '../interpreter/members.ts';
+import { bind } from '../interpreter/patterns.ts';
+import { finish, pending, resolve } from '../interpreter/promises.ts';
+import type { ExternalCall, Run } from '../interpreter/run.ts';
 import {
   computedBy,
   fingerprintAll,
@@ -20,22 +20,22 @@ import {
   type Function,
   type Unknown,
   type Value,
-} from '../interpreter/values.js';
+} from '../interpreter/values.ts';
 import {
   countOutcomes,
   derivesFromArguments,
   fillsArgument,
   generatesText,
   uniquenessOf,
-} from '../knowledge/generators.js';
-import { isLogMethod, isReportingPath } from '../knowledge/logging.js';
-import { memoizeByName } from '../memoize.js';
-import { contains, lastName, memberDefinedBy, type Node } from '../syntax.js';
-import { adaptCallStyle } from './callback-adapters.js';
-import { packageOf } from './redis/begin.js';
-import { dependsOnInput } from './redis/keys.js';
-import { causes, type Server } from './redis/server.js';
-import { Timeouts } from './timeouts.js';
+} from '../knowledge/generators.ts';
+import { isLogMethod, isReportingPath } from '../knowledge/logging.ts';
+import { memoizeByName } from '../memoize.ts';
+import { contains, lastName, memberDefinedBy, type Node } from '../syntax.ts';
+import { adaptCallStyle } from './callback-adapters.ts';
+import { packageOf } from './redis/begin.ts';
+import { dependsOnInput } from './redis/keys.ts';
+import { causes, type Server } from './redis/server.ts';
+import { Timeouts } from './timeouts.ts';
 
 /** Generators of values that may collide. */
 const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [

@@ -2,14 +2,14 @@
  * The events and schedules of a process that is run for its whole life. Other runs call each handler once, in no order, which would
  * let a follower hear that it was elected.
  */
-import { BACKGROUND, registersExitHook } from '../interpreter/background.js';
-import { callValue } from '../interpreter/calls.js';
-import { functionsIn } from '../interpreter/external-calls.js';
-import { ignoreThrown } from '../interpreter/flow.js';
-import type { ExternalCall } from '../interpreter/run.js';
-import { bool, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
-import { isSchedulerName } from '../knowledge/concurrency.js';
-import type { Node } from '../syntax.js';
+import { BACKGROUND, registersExitHook } from '../interpreter/background.ts';
+import { callValue } from '../interpreter/calls.ts';
+import { functionsIn } from '../interpreter/external-calls.ts';
+import { ignoreThrown } from '../interpreter/flow.ts';
+import type { ExternalCall } from '../interpreter/run.ts';
+import { bool, UNDEFINED, unknown, type Value } from '../interpreter/values.ts';
+import { isSchedulerName } from '../knowledge/concurrency.ts';
+import type { Node } from '../syntax.ts';
 
 const SUBSCRIBES = /^(?:on|once|addListener)$/;
 

@@ -1,10 +1,10 @@
 /** Models the packages that turn a rejection into a value, as in `const [error, reply] = await to(redis.set(…))`. */
-import { callValue } from '../interpreter/calls.js';
-import { catchThrown } from '../interpreter/flow.js';
-import { pending, rejected, resolve, whenReady } from '../interpreter/promises.js';
-import type { ExternalCall } from '../interpreter/run.js';
-import { bool, constant, listOf, NULL, plainObject, UNDEFINED, type Value } from '../interpreter/values.js';
-import { resultShapeOf, type ResultShape } from '../knowledge/result-wrappers.js';
+import { callValue } from '../interpreter/calls.ts';
+import { catchThrown } from '../interpreter/flow.ts';
+import { pending, rejected, resolve, whenReady } from '../interpreter/promises.ts';
+import type { ExternalCall } from '../interpreter/run.ts';
+import { bool, constant, listOf, NULL, plainObject, UNDEFINED, type Value } from '../interpreter/values.ts';
+import { resultShapeOf, type ResultShape } from '../knowledge/result-wrappers.ts';
 
 /** Returns undefined for any other call. */
 export function callResultWrapper(call: ExternalCall): Value | undefined {

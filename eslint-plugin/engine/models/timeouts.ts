@@ -1,8 +1,8 @@
 /** Models the timeouts that a program builds without a `setTimeout` of its own around the `reject`: libraries and abort signals. */
-import { PROMISE_STATICS } from '../interpreter/built-in/promises.js';
-import { callValue } from '../interpreter/calls.js';
-import { pending, reject } from '../interpreter/promises.js';
-import type { ExternalCall } from '../interpreter/run.js';
+import { PROMISE_STATICS } from '../interpreter/built-in/promises.ts';
+import { callValue } from '../interpreter/calls.ts';
+import { pending, reject } from '../interpreter/promises.ts';
+import type { ExternalCall } from '../interpreter/run.ts';
 import {
   derivesFrom,
   listOf,
@@ -10,8 +10,8 @@ import {
   UNDEFINED,
   unknown,
   type Value,
-} from '../interpreter/values.js';
-import { optionOf } from './libraries/lease.js';
+} from '../interpreter/values.ts';
+import { optionOf } from './libraries/lease.ts';
 
 /** Their function takes a promise and a duration. */
 const PACKAGES: ReadonlySet<string | null> = new Set(['p-timeout', 'promise-timeout']);

@@ -1,11 +1,11 @@
 /** Models the lock wrappers that the settings declare, when their code is unavailable. */
-import { fulfilled } from '../interpreter/promises.js';
-import type { ExternalCall } from '../interpreter/run.js';
-import { clientReply, constant, fresh, NULL, unknown, type Value } from '../interpreter/values.js';
-import { calleePath } from './platform.js';
-import { beginCommand } from './redis/begin.js';
-import { executeCommand } from './redis/commands.js';
-import type { Server } from './redis/server.js';
+import { fulfilled } from '../interpreter/promises.ts';
+import type { ExternalCall } from '../interpreter/run.ts';
+import { clientReply, constant, fresh, NULL, unknown, type Value } from '../interpreter/values.ts';
+import { calleePath } from './platform.ts';
+import { beginCommand } from './redis/begin.ts';
+import { executeCommand } from './redis/commands.ts';
+import type { Server } from './redis/server.ts';
 
 export interface Wrapper {
   readonly kind: 'acquire' | 'release' | 'renew';

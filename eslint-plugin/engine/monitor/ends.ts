@@ -1,14 +1,14 @@
 /** It ends if its holder dies: after every command, a key that is held has a TTL which Redis accepts. */
-import { findPathWithTtl } from '../checkers/ends/optional-ttl.js';
-import type { Section } from '../checkers/section/section.js';
-import { blameSite, localSite } from '../explore/sites.js';
-import { isSameRequest } from '../explore/trace-queries.js';
-import { TTL_OPTIONS } from '../knowledge/commands.js';
-import { commandsOn, type KeyOnPath } from '../lock/key-on-path.js';
-import { hasEffect } from '../lock/uses.js';
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import type { Command, Ttl } from '../models/redis/server.js';
-import type { Invariant, Violation } from './invariant.js';
+import { findPathWithTtl } from '../checkers/ends/optional-ttl.ts';
+import type { Section } from '../checkers/section/section.ts';
+import { blameSite, localSite } from '../explore/sites.ts';
+import { isSameRequest } from '../explore/trace-queries.ts';
+import { TTL_OPTIONS } from '../knowledge/commands.ts';
+import { commandsOn, type KeyOnPath } from '../lock/key-on-path.ts';
+import { hasEffect } from '../lock/uses.ts';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
+import type { Command, Ttl } from '../models/redis/server.ts';
+import type { Invariant, Violation } from './invariant.ts';
 
 export const heldKeyHasTtl: Invariant = ({ main, paths }) => {
   if (main.keyState.acquire.library === OPAQUE_WRAPPER) return [];

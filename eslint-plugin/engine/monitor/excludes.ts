@@ -1,30 +1,30 @@
 /** It excludes other requests: the work ends while the key is held, and a refused request does none of it. */
-import type { LockContext } from '../checkers/context.js';
-import { isStoppedByAccident } from '../checkers/excludes/accidental-stop.js';
-import { fallsBackAfterCacheMiss } from '../checkers/excludes/cache-fallback.js';
-import { explainWay, withGuardsFollowed } from '../checkers/excludes/contended-acquire.js';
-import { findKeepingPath } from '../checkers/excludes/giving-up.js';
+import type { LockContext } from '../checkers/context.ts';
+import { isStoppedByAccident } from '../checkers/excludes/accidental-stop.ts';
+import { fallsBackAfterCacheMiss } from '../checkers/excludes/cache-fallback.ts';
+import { explainWay, withGuardsFollowed } from '../checkers/excludes/contended-acquire.ts';
+import { findKeepingPath } from '../checkers/excludes/giving-up.ts';
 import {
   compareWithRefusal,
   isAwaitedChange,
   isWhileHeld,
   type Refusal,
-} from '../checkers/excludes/refusal.js';
-import { listWaysToWork } from '../checkers/excludes/refused-paths.js';
-import { findHomeOfDroppedWork, findHomeOfInversion } from '../checkers/result/homes.js';
-import { replayHolder } from '../checkers/section/replays.js';
-import { describeOrder, openSection, type Section } from '../checkers/section/section.js';
-import { isOfRefusedCall, rejectsCompetitor } from '../classify/behaviour.js';
-import { callStack, commonCall, enclosingHandler, hasSameCalls, siteWithin } from '../explore/call-stack.js';
-import { comparesToken, meetsCompetitor } from '../explore/commands.js';
-import { flipBranch } from '../explore/plan.js';
-import { blameSite, localSite } from '../explore/sites.js';
-import { isSettled, stepOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { truth } from '../interpreter/values.js';
-import type { AssumptionName } from '../knowledge/basis.js';
-import { runContended } from '../lock/contended-run.js';
-import { promiseUseOf } from '../lock/promise-use.js';
+} from '../checkers/excludes/refusal.ts';
+import { listWaysToWork } from '../checkers/excludes/refused-paths.ts';
+import { findHomeOfDroppedWork, findHomeOfInversion } from '../checkers/result/homes.ts';
+import { replayHolder } from '../checkers/section/replays.ts';
+import { describeOrder, openSection, type Section } from '../checkers/section/section.ts';
+import { isOfRefusedCall, rejectsCompetitor } from '../classify/behaviour.ts';
+import { callStack, commonCall, enclosingHandler, hasSameCalls, siteWithin } from '../explore/call-stack.ts';
+import { comparesToken, meetsCompetitor } from '../explore/commands.ts';
+import { flipBranch } from '../explore/plan.ts';
+import { blameSite, localSite } from '../explore/sites.ts';
+import { isSettled, stepOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { truth } from '../interpreter/values.ts';
+import type { AssumptionName } from '../knowledge/basis.ts';
+import { runContended } from '../lock/contended-run.ts';
+import { promiseUseOf } from '../lock/promise-use.ts';
 import {
   isExternal,
   isGivenCallback,
@@ -33,9 +33,9 @@ import {
   mayChangeData,
   selectChanges,
   type Work,
-} from '../lock/work.js';
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import type { Command } from '../models/redis/server.js';
+} from '../lock/work.ts';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
+import type { Command } from '../models/redis/server.ts';
 import {
   alwaysExits,
   ancestorsInFunction,
@@ -43,11 +43,11 @@ import {
   contains,
   type Node,
   type TSESTree,
-} from '../syntax.js';
-import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
-import { finalizesWork } from './observables.js';
-import { isResponse, queryOf } from './scenarios/changes.js';
-import { findDeferredWork } from './timing.js';
+} from '../syntax.ts';
+import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.ts';
+import { finalizesWork } from './observables.ts';
+import { isResponse, queryOf } from './scenarios/changes.ts';
+import { findDeferredWork } from './timing.ts';
 
 /** A flipped branch may skip the work or back out, so one path that works under the lock, or keeps it, is enough. */
 export const workEndsUnderLock: Invariant = ({ paths }) => {

@@ -1,11 +1,11 @@
 /** A release is checked without its acquire only if that lies outside the file. A request that makes the token holds the acquire too. */
-import { comparesToken, valueArgument } from '../explore/commands.js';
-import { localSite } from '../explore/sites.js';
-import { derivesFrom } from '../interpreter/values.js';
-import { commandSpec } from '../knowledge/commands.js';
-import { containsFreshRandom } from '../lock/stored-value.js';
-import { causes, type Command } from '../models/redis/server.js';
-import type { Invariant } from './invariant.js';
+import { comparesToken, valueArgument } from '../explore/commands.ts';
+import { localSite } from '../explore/sites.ts';
+import { derivesFrom } from '../interpreter/values.ts';
+import { commandSpec } from '../knowledge/commands.ts';
+import { containsFreshRandom } from '../lock/stored-value.ts';
+import { causes, type Command } from '../models/redis/server.ts';
+import type { Invariant } from './invariant.ts';
 
 export const acquireIsElsewhere: Invariant = ({ main }) => {
   const { baselineTrace, traces, uses } = main;

@@ -3,33 +3,33 @@
  * queries and their descriptions of defects. A violation that no checker has named is a finding if it is exact and the monitor can name
  * its defect, and a gap otherwise. It also withdraws one finding: the dropped renewal of a leader that is shown to stop.
  */
-import { findOtherPaths } from '../checkers/every-path.js';
-import { findGuess } from '../checkers/guesses/index.js';
-import { idOfCaller } from '../checkers/lifetime/index.js';
-import type { FindingCollector } from '../checkers/result/collector.js';
-import type { Sighting } from '../checkers/result/findings.js';
-import { openSection, siteIn, type Section } from '../checkers/section/section.js';
-import { isTokenAdvice } from '../lock/token-sources.js';
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import { isLock, type ClassifiedKey } from '../classify/index.js';
-import { isSectionOfOtherFile } from '../explore/called-sections.js';
-import { creationKind } from '../explore/commands.js';
-import { withLockBudget } from '../explore/path.js';
-import { localSite } from '../explore/sites.js';
-import { groupBy } from '../groups.js';
-import { BASES, type Basis } from '../knowledge/basis.js';
-import { obligationRefutedBy } from '../knowledge/defects.js';
-import { isSameKey } from '../lock/key.js';
-import type { KeyState } from '../models/redis/server.js';
-import { heldKeyHasTtl } from './ends.js';
-import { refusalStopsWork, workEndsUnderLock } from './excludes.js';
-import { everyExitReleases } from './exits/index.js';
-import { acquireIsElsewhere } from './halves.js';
-import type { Invariant, Outcome, Request, Violation } from './invariant.js';
-import { releaseRemovesKey, releaseSurvivesNeighbour } from './releases.js';
-import { playLife } from './scenarios/index.js';
-import { overlappingTokensDiffer, takeoverIsSpared, tokenStaysRandom } from './spares-successor.js';
-import { releaseWaitsForSlowWork } from './timing.js';
+import { findOtherPaths } from '../checkers/every-path.ts';
+import { findGuess } from '../checkers/guesses/index.ts';
+import { idOfCaller } from '../checkers/lifetime/index.ts';
+import type { FindingCollector } from '../checkers/result/collector.ts';
+import type { Sighting } from '../checkers/result/findings.ts';
+import { openSection, siteIn, type Section } from '../checkers/section/section.ts';
+import { isTokenAdvice } from '../lock/token-sources.ts';
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
+import { isLock, type ClassifiedKey } from '../classify/index.ts';
+import { isSectionOfOtherFile } from '../explore/called-sections.ts';
+import { creationKind } from '../explore/commands.ts';
+import { withLockBudget } from '../explore/path.ts';
+import { localSite } from '../explore/sites.ts';
+import { groupBy } from '../groups.ts';
+import { BASES, type Basis } from '../knowledge/basis.ts';
+import { obligationRefutedBy } from '../knowledge/defects.ts';
+import { isSameKey } from '../lock/key.ts';
+import type { KeyState } from '../models/redis/server.ts';
+import { heldKeyHasTtl } from './ends.ts';
+import { refusalStopsWork, workEndsUnderLock } from './excludes.ts';
+import { everyExitReleases } from './exits/index.ts';
+import { acquireIsElsewhere } from './halves.ts';
+import type { Invariant, Outcome, Request, Violation } from './invariant.ts';
+import { releaseRemovesKey, releaseSurvivesNeighbour } from './releases.ts';
+import { playLife } from './scenarios/index.ts';
+import { overlappingTokensDiffer, takeoverIsSpared, tokenStaysRandom } from './spares-successor.ts';
+import { releaseWaitsForSlowWork } from './timing.ts';
 
 const OF_WHOLE_LOCK: readonly Invariant[] = [
   workEndsUnderLock,

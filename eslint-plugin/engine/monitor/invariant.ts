@@ -1,9 +1,9 @@
 /** What an invariant reads, and what it answers. */
-import type { Report, Witness } from '../checkers/context.js';
-import type { Section } from '../checkers/section/section.js';
-import type { Trace } from '../explore/trace.js';
-import type { AssumptionName, Caveat, GapName, RunName } from '../knowledge/basis.js';
-import type { Node } from '../syntax.js';
+import type { Report, Witness } from '../checkers/context.ts';
+import type { Section } from '../checkers/section/section.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { AssumptionName, Caveat, GapName, RunName } from '../knowledge/basis.ts';
+import type { Node } from '../syntax.ts';
 
 /** One way in which the program reaches an acquire: the same calls, with the same key. */
 export interface Request {

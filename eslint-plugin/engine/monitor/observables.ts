@@ -1,10 +1,10 @@
 /** RxJS runs the callback of `finalize` when the stream has ended, so `work().pipe(finalize(release))` releases after the work. */
-import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { derivesFrom } from '../interpreter/values.js';
-import type { Work } from '../lock/work.js';
-import type { Command } from '../models/redis/server.js';
-import { lastName } from '../syntax.js';
+import type { Trace } from '../explore/trace.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { derivesFrom } from '../interpreter/values.ts';
+import type { Work } from '../lock/work.ts';
+import type { Command } from '../models/redis/server.ts';
+import { lastName } from '../syntax.ts';
 
 /** These end a stream only when its source ends. Others, such as `timeout` and `takeUntil`, unsubscribe while the work goes on. */
 const WAITING_OPERATORS: ReadonlySet<string> = new Set([

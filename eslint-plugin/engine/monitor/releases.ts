@@ -1,34 +1,34 @@
 /** Its own release succeeds: without faults it removes the key that the acquire has set, also while other requests run. */
-import type { Report } from '../checkers/context.js';
-import { findUnreadCaller, isKnownWrapper } from '../checkers/guesses/handed-functions.js';
+import type { Report } from '../checkers/context.ts';
+import { findUnreadCaller, isKnownWrapper } from '../checkers/guesses/handed-functions.ts';
 import {
   describeOtherValue,
   listGuardedReleases,
   offersStoredValue,
-} from '../checkers/releases/other-value.js';
-import { listFailingReleases, pairOperands } from '../checkers/releases/own-release.js';
-import { describeOrder, type Section } from '../checkers/section/section.js';
-import { findReasonNotToOverlap } from '../checkers/spares-successor/two-requests/overlap-rules.js';
+} from '../checkers/releases/other-value.ts';
+import { listFailingReleases, pairOperands } from '../checkers/releases/own-release.ts';
+import { describeOrder, type Section } from '../checkers/section/section.ts';
+import { findReasonNotToOverlap } from '../checkers/spares-successor/two-requests/overlap-rules.ts';
 import {
   findRepeatedCall,
   type RepeatedCall,
-} from '../checkers/spares-successor/two-requests/repeated-call.js';
-import { deferToCallers } from '../checkers/spares-successor/two-requests/verdict.js';
-import { runsAtExit, siteWithin } from '../explore/call-stack.js';
-import { comparesToken, failsToDelete, initialValue, namesKey } from '../explore/commands.js';
-import { execute } from '../explore/execute.js';
-import { keyOfRequest } from '../explore/overlap.js';
-import { flipBranch } from '../explore/plan.js';
-import { localSite } from '../explore/sites.js';
-import { isSameRequest, stepOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
-import { isOfHolder, type KeyOnPath } from '../lock/key-on-path.js';
-import { containsFreshRandom } from '../lock/stored-value.js';
-import { hasEffect } from '../lock/uses.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command } from '../models/redis/server.js';
-import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
+} from '../checkers/spares-successor/two-requests/repeated-call.ts';
+import { deferToCallers } from '../checkers/spares-successor/two-requests/verdict.ts';
+import { runsAtExit, siteWithin } from '../explore/call-stack.ts';
+import { comparesToken, failsToDelete, initialValue, namesKey } from '../explore/commands.ts';
+import { execute } from '../explore/execute.ts';
+import { keyOfRequest } from '../explore/overlap.ts';
+import { flipBranch } from '../explore/plan.ts';
+import { localSite } from '../explore/sites.ts';
+import { isSameRequest, stepOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { derivesFrom, leavesOf, type Value } from '../interpreter/values.ts';
+import { isOfHolder, type KeyOnPath } from '../lock/key-on-path.ts';
+import { containsFreshRandom } from '../lock/stored-value.ts';
+import { hasEffect } from '../lock/uses.ts';
+import { symbolicKeyOf } from '../models/redis/keys.ts';
+import type { Command } from '../models/redis/server.ts';
+import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.ts';
 
 export const releaseRemovesKey: Invariant = ({ main, paths }) => {
   const failed = main.release && !runsAtExit(main.release) ? undefined : findFailedRelease(main);

@@ -1,22 +1,22 @@
 /** It spares the next holder: two requests store different values, and a late one changes nothing in the other's key. */
-import type { Section } from '../checkers/section/section.js';
-import { comparesWithOwnRead } from '../checkers/spares-successor/expired-lease.js';
-import { findTokenSite } from '../checkers/spares-successor/token-site.js';
-import { makerOf } from '../lock/token-sources.js';
-import { keepsTokenToItself } from '../checkers/spares-successor/two-requests/release-token.js';
-import { comparesToken, initialValue } from '../explore/commands.js';
-import { keyOfRequest } from '../explore/overlap.js';
-import { localSite } from '../explore/sites.js';
-import type { Trace } from '../explore/trace.js';
-import { hasFresh, type Value } from '../interpreter/values.js';
-import type { AssumptionName } from '../knowledge/basis.js';
-import { damageToCompetitor } from '../lock/competitor.js';
-import { replayExpiry } from '../lock/key-on-path.js';
-import { containsFreshRandom, isSpeltFrom } from '../lock/stored-value.js';
-import { hasEffect, isPartOfAcquire, type KeyUse } from '../lock/uses.js';
-import type { KeyState } from '../models/redis/server.js';
-import { isRepeated, type Invariant, type Outcome } from './invariant.js';
-import { compareTokens } from './token-samples.js';
+import type { Section } from '../checkers/section/section.ts';
+import { comparesWithOwnRead } from '../checkers/spares-successor/expired-lease.ts';
+import { findTokenSite } from '../checkers/spares-successor/token-site.ts';
+import { makerOf } from '../lock/token-sources.ts';
+import { keepsTokenToItself } from '../checkers/spares-successor/two-requests/release-token.ts';
+import { comparesToken, initialValue } from '../explore/commands.ts';
+import { keyOfRequest } from '../explore/overlap.ts';
+import { localSite } from '../explore/sites.ts';
+import type { Trace } from '../explore/trace.ts';
+import { hasFresh, type Value } from '../interpreter/values.ts';
+import type { AssumptionName } from '../knowledge/basis.ts';
+import { damageToCompetitor } from '../lock/competitor.ts';
+import { replayExpiry } from '../lock/key-on-path.ts';
+import { containsFreshRandom, isSpeltFrom } from '../lock/stored-value.ts';
+import { hasEffect, isPartOfAcquire, type KeyUse } from '../lock/uses.ts';
+import type { KeyState } from '../models/redis/server.ts';
+import { isRepeated, type Invariant, type Outcome } from './invariant.ts';
+import { compareTokens } from './token-samples.ts';
 
 export const overlappingTokensDiffer: Invariant = ({ main, overlaps }) =>
   overlaps.flatMap((trace) => judgeOverlap(trace, main));

@@ -1,27 +1,27 @@
 /** Time is a choice: work may take longer than any timer, and a timer may fire after the release. The key has to cover the work either way. */
-import { timeToLive } from '../checkers/ends/time-to-live.js';
-import { isAwaitedChange } from '../checkers/excludes/refusal.js';
-import { isRenewed } from '../checkers/protection/long-wait.js';
-import { combinatorAround } from '../checkers/section/async-calls.js';
-import { areRelated } from '../checkers/section/related-durations.js';
-import { replayHolder } from '../checkers/section/replays.js';
+import { timeToLive } from '../checkers/ends/time-to-live.ts';
+import { isAwaitedChange } from '../checkers/excludes/refusal.ts';
+import { isRenewed } from '../checkers/protection/long-wait.ts';
+import { combinatorAround } from '../checkers/section/async-calls.ts';
+import { areRelated } from '../checkers/section/related-durations.ts';
+import { replayHolder } from '../checkers/section/replays.ts';
 import {
   describeOrder,
   isUnderLock,
   openSection,
   siteIn,
   type Section,
-} from '../checkers/section/section.js';
-import { callsBelow, commonCall, locateEvent, sitesBelow, siteWithin } from '../explore/call-stack.js';
-import { localSite } from '../explore/sites.js';
-import type { Delay } from '../interpreter/run.js';
-import { derivesFrom } from '../interpreter/values.js';
-import { isNamedWrite } from '../knowledge/writes.js';
-import { isDetached, promiseUseOf } from '../lock/promise-use.js';
-import { isInHelper, listWork, mayChangeData, selectChanges, type Work } from '../lock/work.js';
-import { isTimingCall } from '../models/platform.js';
-import { lastName, type Node } from '../syntax.js';
-import type { Invariant, Outcome, Violation } from './invariant.js';
+} from '../checkers/section/section.ts';
+import { callsBelow, commonCall, locateEvent, sitesBelow, siteWithin } from '../explore/call-stack.ts';
+import { localSite } from '../explore/sites.ts';
+import type { Delay } from '../interpreter/run.ts';
+import { derivesFrom } from '../interpreter/values.ts';
+import { isNamedWrite } from '../knowledge/writes.ts';
+import { isDetached, promiseUseOf } from '../lock/promise-use.ts';
+import { isInHelper, listWork, mayChangeData, selectChanges, type Work } from '../lock/work.ts';
+import { isTimingCall } from '../models/platform.ts';
+import { lastName, type Node } from '../syntax.ts';
+import type { Invariant, Outcome, Violation } from './invariant.ts';
 
 /** Stalls a call until all timers have fired. If the release is sent meanwhile, something has won against the work. */
 export const releaseWaitsForSlowWork: Invariant = ({ paths }) => {

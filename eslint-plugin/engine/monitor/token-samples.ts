@@ -2,9 +2,9 @@
  * Computes a token for several requests, to see whether it keeps the randomness of its parts. `Math.floor(Math.random()) * 1e15` is
  * made from a random number, and is always 0.
  */
-import { ON_CONSTANTS } from '../interpreter/operators.js';
-import { hashOf, type Fresh, type Primitive, type Unknown, type Value } from '../interpreter/values.js';
-import { lastName, receiverName } from '../syntax.js';
+import { ON_CONSTANTS } from '../interpreter/operators.ts';
+import { hashOf, type Fresh, type Primitive, type Unknown, type Value } from '../interpreter/values.ts';
+import { lastName, receiverName } from '../syntax.ts';
 
 /** The result of code that was not read. It is taken to differ whenever one of its inputs does. */
 class Opaque {

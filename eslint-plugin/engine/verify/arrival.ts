@@ -6,18 +6,18 @@
  *     if (kind === 'book') await claim(desk, token);
  *     if (kind === 'leave') await free(desk, token);
  */
-import { execute } from '../explore/execute.js';
-import { lastCallCaughtBy } from '../explore/failures.js';
-import { flipBranch, type Plan } from '../explore/plan.js';
-import { stepIndexOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import { leavesOf } from '../interpreter/values.js';
-import { leavesRequest } from '../lock/stored-value.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { pinBranchesUpTo } from '../monitor/exits/steer-to-exit.js';
-import { ancestorsOf, contains, functionAround, type Node } from '../syntax.js';
-import { listPaths } from './differences.js';
-import type { FixedRuns } from './fixed-runs.js';
+import { execute } from '../explore/execute.ts';
+import { lastCallCaughtBy } from '../explore/failures.ts';
+import { flipBranch, type Plan } from '../explore/plan.ts';
+import { stepIndexOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import { leavesOf } from '../interpreter/values.ts';
+import { leavesRequest } from '../lock/stored-value.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { pinBranchesUpTo } from '../monitor/exits/steer-to-exit.ts';
+import { ancestorsOf, contains, functionAround, type Node } from '../syntax.ts';
+import { listPaths } from './differences.ts';
+import type { FixedRuns } from './fixed-runs.ts';
 
 /** The calls of one request, in the function that makes the token. */
 export interface TokenRoute {

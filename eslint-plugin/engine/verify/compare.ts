@@ -2,16 +2,16 @@
  * The verifier's law: under each fault, the fixed program has the same keys, state, errors and calls as the old one, except that it
  * spares the other request's lock. Only the lock's own commands are left out of the comparison.
  */
-import { callStack, commonCall } from '../explore/call-stack.js';
-import { execute } from '../explore/execute.js';
-import type { Plan } from '../explore/plan.js';
-import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { Activation } from '../interpreter/scope.js';
-import { hasFresh, leavesOf } from '../interpreter/values.js';
-import { idOfVariables } from '../lock/stored-value.js';
-import { isPartOfAcquire } from '../lock/uses.js';
-import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
+import { callStack, commonCall } from '../explore/call-stack.ts';
+import { execute } from '../explore/execute.ts';
+import type { Plan } from '../explore/plan.ts';
+import { readBeforeAcquire, stepIndexOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { Activation } from '../interpreter/scope.ts';
+import { hasFresh, leavesOf } from '../interpreter/values.ts';
+import { idOfVariables } from '../lock/stored-value.ts';
+import { isPartOfAcquire } from '../lock/uses.ts';
+import { patternOf, symbolicKeyOf } from '../models/redis/keys.ts';
 import {
   causes,
   causesOnB,
@@ -19,9 +19,9 @@ import {
   type Command,
   type KeyState,
   type Ttl,
-} from '../models/redis/server.js';
-import { childrenOf, type Node } from '../syntax.js';
-import { isInHandler, listOutcome, type Handler } from './handlers.js';
+} from '../models/redis/server.ts';
+import { childrenOf, type Node } from '../syntax.ts';
+import { isInHandler, listOutcome, type Handler } from './handlers.ts';
 
 export interface Difference {
   /**

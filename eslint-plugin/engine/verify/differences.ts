@@ -1,14 +1,14 @@
 /** Finds what a fix changes besides its race: the effects of a path, or the other keys of a release. */
-import type { AnalysisResult } from '../checkers/result/findings.js';
-import { comparesToken } from '../explore/commands.js';
-import type { Trace } from '../explore/trace.js';
-import { patternOf } from '../models/redis/keys.js';
-import type { Command } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
-import { PathComparison, type Difference } from './compare.js';
-import { FixedRuns, type FixedProgram } from './fixed-runs.js';
-import { listEditedHandlers } from './handlers.js';
-import { pinBranches } from './replay.js';
+import type { AnalysisResult } from '../checkers/result/findings.ts';
+import { comparesToken } from '../explore/commands.ts';
+import type { Trace } from '../explore/trace.ts';
+import { patternOf } from '../models/redis/keys.ts';
+import type { Command } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
+import { PathComparison, type Difference } from './compare.ts';
+import { FixedRuns, type FixedProgram } from './fixed-runs.ts';
+import { listEditedHandlers } from './handlers.ts';
+import { pinBranches } from './replay.ts';
 
 export const MAX_COMPARED_PATHS = 6;
 

@@ -1,18 +1,18 @@
 /** Selects the paths that a fix concerns, and runs and checks them in the fixed program. */
-import { checkPaths } from '../check-paths.js';
-import type { AnalysisResult, Finding, LockOnPath } from '../checkers/result/findings.js';
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import type { Entry } from '../explore/entries.js';
-import { createContext, execute } from '../explore/execute.js';
-import { replayPlans } from '../explore/index.js';
-import { listUnreached } from '../explore/path.js';
-import { withoutFaults, type Plan } from '../explore/plan.js';
-import type { AnalysisContext, Host, Trace } from '../explore/trace.js';
-import { getOrInsert } from '../groups.js';
-import { defectsWith, type Defect } from '../knowledge/defects.js';
-import { hasEffect } from '../lock/uses.js';
-import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
-import { listEntries, translatePlan } from './replay.js';
+import { checkPaths } from '../check-paths.ts';
+import type { AnalysisResult, Finding, LockOnPath } from '../checkers/result/findings.ts';
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
+import type { Entry } from '../explore/entries.ts';
+import { createContext, execute } from '../explore/execute.ts';
+import { replayPlans } from '../explore/index.ts';
+import { listUnreached } from '../explore/path.ts';
+import { withoutFaults, type Plan } from '../explore/plan.ts';
+import type { AnalysisContext, Host, Trace } from '../explore/trace.ts';
+import { getOrInsert } from '../groups.ts';
+import { defectsWith, type Defect } from '../knowledge/defects.ts';
+import { hasEffect } from '../lock/uses.ts';
+import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.ts';
+import { listEntries, translatePlan } from './replay.ts';
 
 export interface FixedProgram {
   /** Its nodes have their offsets from before the fix; new nodes have fractional ones. */

@@ -2,14 +2,14 @@
  * One run may serve several requests: a set-up function registers its routes, listeners and jobs, and the interpreter calls them all.
  * A fix changes the number of awaits in one of them, and with it their interleaving. So each handler is compared on its own.
  */
-import { callStack } from '../explore/call-stack.js';
-import { actsOn } from '../explore/commands.js';
-import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { Scope, type Activation } from '../interpreter/scope.js';
-import { fingerprint, UNDEFINED } from '../interpreter/values.js';
-import type { Command } from '../models/redis/server.js';
-import type { FixedProgram } from './fixed-runs.js';
+import { callStack } from '../explore/call-stack.ts';
+import { actsOn } from '../explore/commands.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { Scope, type Activation } from '../interpreter/scope.ts';
+import { fingerprint, UNDEFINED } from '../interpreter/values.ts';
+import type { Command } from '../models/redis/server.ts';
+import type { FixedProgram } from './fixed-runs.ts';
 
 /** The call path of a function that was given to external code and is called by it. It is the same before and after a fix. */
 export type Handler = string;

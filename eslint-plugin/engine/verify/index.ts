@@ -1,19 +1,19 @@
 /** Answers the planner's questions about a fix from the runs of the fixed program: is the race gone, and is all else as it was? */
-import { listFaultyCommands } from '../checkers/result/faulty-commands.js';
-import type { Finding, LockOnPath } from '../checkers/result/findings.js';
-import { isTokenAdvice } from '../lock/token-sources.js';
-import { replayTwoRequests } from '../checkers/spares-successor/two-requests/index.js';
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import type { Trace } from '../explore/trace.js';
-import { defectsWith, hasTrait, isTokenDefect, type Defect } from '../knowledge/defects.js';
-import { commandsOn, replayExpiry } from '../lock/key-on-path.js';
-import { commandsWith, hasEffect } from '../lock/uses.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { contains, type Node } from '../syntax.js';
-import { followToken, sharesToken, type Arrival, type TokenRoute } from './arrival.js';
-import { countHeld, type Difference } from './compare.js';
-import { findDifferences, findSharedDelete } from './differences.js';
-import { FixedRuns } from './fixed-runs.js';
+import { listFaultyCommands } from '../checkers/result/faulty-commands.ts';
+import type { Finding, LockOnPath } from '../checkers/result/findings.ts';
+import { isTokenAdvice } from '../lock/token-sources.ts';
+import { replayTwoRequests } from '../checkers/spares-successor/two-requests/index.ts';
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
+import type { Trace } from '../explore/trace.ts';
+import { defectsWith, hasTrait, isTokenDefect, type Defect } from '../knowledge/defects.ts';
+import { commandsOn, replayExpiry } from '../lock/key-on-path.ts';
+import { commandsWith, hasEffect } from '../lock/uses.ts';
+import type { Command, KeyState } from '../models/redis/server.ts';
+import { contains, type Node } from '../syntax.ts';
+import { followToken, sharesToken, type Arrival, type TokenRoute } from './arrival.ts';
+import { countHeld, type Difference } from './compare.ts';
+import { findDifferences, findSharedDelete } from './differences.ts';
+import { FixedRuns } from './fixed-runs.ts';
 import {
   findGap,
   findLostObligation,
@@ -24,8 +24,8 @@ import {
   withoutKnownDefects,
   type IsOwn,
   type Objection,
-} from './obligations.js';
-import { findNewOutput, followPrecaution, type Output } from './output.js';
+} from './obligations.ts';
+import { findNewOutput, followPrecaution, type Output } from './output.ts';
 
 /** What the runs of a fixed program say about the fixed lock. */
 export interface FixJudgement {

@@ -1,17 +1,17 @@
 /** Verifies a renewal fix on one path of the fixed program: with the lease held, with the acquire refused, and with the lease lost. */
-import type { Section } from '../checkers/section/section.js';
-import { expressionAt, sectionOf } from '../checkers/section/traced-work.js';
-import { listSites } from '../explore/call-stack.js';
-import { startRun } from '../explore/execute.js';
-import { runSteps } from '../explore/steps.js';
-import { isSettled } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { runContended } from '../lock/contended-run.js';
-import { keptLeasesOf } from '../models/libraries/kept-lease.js';
-import { leaseChecksOf } from '../models/libraries/lease.js';
-import type { KeyState } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
+import type { Section } from '../checkers/section/section.ts';
+import { expressionAt, sectionOf } from '../checkers/section/traced-work.ts';
+import { listSites } from '../explore/call-stack.ts';
+import { startRun } from '../explore/execute.ts';
+import { runSteps } from '../explore/steps.ts';
+import { isSettled } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { runContended } from '../lock/contended-run.ts';
+import { keptLeasesOf } from '../models/libraries/kept-lease.ts';
+import { leaseChecksOf } from '../models/libraries/lease.ts';
+import type { KeyState } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
 
 interface RenewalFault {
   readonly kind:

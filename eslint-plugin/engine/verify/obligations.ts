@@ -1,11 +1,11 @@
 /** Holds a fixed lock to the table of obligations: it has to show all that it showed before, and to spare its successor. */
-import type { AnalysisResult, Sighting } from '../checkers/result/findings.js';
-import { localSite } from '../explore/sites.js';
-import { BASES, type Basis, type BasisName } from '../knowledge/basis.js';
-import { isTokenDefect, obligationRefutedBy, type Defect } from '../knowledge/defects.js';
-import { OBLIGATION_NAMES, type Obligation } from '../knowledge/obligations.js';
-import type { KeyState } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
+import type { AnalysisResult, Sighting } from '../checkers/result/findings.ts';
+import { localSite } from '../explore/sites.ts';
+import { BASES, type Basis, type BasisName } from '../knowledge/basis.ts';
+import { isTokenDefect, obligationRefutedBy, type Defect } from '../knowledge/defects.ts';
+import { OBLIGATION_NAMES, type Obligation } from '../knowledge/obligations.ts';
+import type { KeyState } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
 
 /** Selects the paths of one lock, in the analysis before the fix and in the one after it. */
 export type IsOwn = (one: { readonly keyState: KeyState }) => boolean;

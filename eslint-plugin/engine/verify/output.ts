@@ -1,23 +1,23 @@
 /** Finds what a fix prints although no other request has taken the lock. */
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import { callStack } from '../explore/call-stack.js';
-import { execute } from '../explore/execute.js';
-import { catchAround, lastCallCaughtBy } from '../explore/failures.js';
-import { flipBranch } from '../explore/plan.js';
-import { isSameRequest, isSettled, stepIndexOf } from '../explore/trace-queries.js';
-import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
-import { leavesOf } from '../interpreter/values.js';
-import { contentionPoint, runContended } from '../lock/contended-run.js';
-import type { KeyOnPath } from '../lock/key-on-path.js';
-import { listWork } from '../lock/work.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
-import { causes, keysWith, type Command } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
-import { wordingOf } from './compare.js';
-import { listPaths, MAX_COMPARED_PATHS } from './differences.js';
-import type { FixedRuns } from './fixed-runs.js';
-import { pinBranches } from './replay.js';
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
+import { callStack } from '../explore/call-stack.ts';
+import { execute } from '../explore/execute.ts';
+import { catchAround, lastCallCaughtBy } from '../explore/failures.ts';
+import { flipBranch } from '../explore/plan.ts';
+import { isSameRequest, isSettled, stepIndexOf } from '../explore/trace-queries.ts';
+import type { Trace } from '../explore/trace.ts';
+import type { TraceEvent } from '../interpreter/run.ts';
+import { leavesOf } from '../interpreter/values.ts';
+import { contentionPoint, runContended } from '../lock/contended-run.ts';
+import type { KeyOnPath } from '../lock/key-on-path.ts';
+import { listWork } from '../lock/work.ts';
+import { symbolicKeyOf } from '../models/redis/keys.ts';
+import { causes, keysWith, type Command } from '../models/redis/server.ts';
+import type { Node } from '../syntax.ts';
+import { wordingOf } from './compare.ts';
+import { listPaths, MAX_COMPARED_PATHS } from './differences.ts';
+import type { FixedRuns } from './fixed-runs.ts';
+import { pinBranches } from './replay.ts';
 
 export type Output = 'notFollowed' | 'prints' | 'silent';
 

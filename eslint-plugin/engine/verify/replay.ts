@@ -1,12 +1,12 @@
 /** Runs the paths of a program again on its fixed version. */
-import { listBlockAcquires } from '../explore/acquire-calls.js';
-import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from '../explore/entries.js';
-import { startRun } from '../explore/execute.js';
-import { blockEntries, enclosingLockMethods } from '../explore/inner-entries.js';
-import type { Plan, Step } from '../explore/plan.js';
-import { scanOf } from '../explore/prescan/scanned-files.js';
-import type { AnalysisContext, Trace } from '../explore/trace.js';
-import { childrenOf, type Node, type Program } from '../syntax.js';
+import { listBlockAcquires } from '../explore/acquire-calls.ts';
+import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from '../explore/entries.ts';
+import { startRun } from '../explore/execute.ts';
+import { blockEntries, enclosingLockMethods } from '../explore/inner-entries.ts';
+import type { Plan, Step } from '../explore/plan.ts';
+import { scanOf } from '../explore/prescan/scanned-files.ts';
+import type { AnalysisContext, Trace } from '../explore/trace.ts';
+import { childrenOf, type Node, type Program } from '../syntax.ts';
 
 /** @param original a function that was an entry stays one, although a helper that the fix adds is not known to lead to Redis */
 export function listEntries(context: AnalysisContext, original: ReadonlySet<Node>): Entry[] {

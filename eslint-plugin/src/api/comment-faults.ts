@@ -1,23 +1,23 @@
 /** Finds the disable comments that do nothing: they name no rule, or hide no finding. */
-import { luaLanguage } from '../frontends/lua/language.js';
-import { directivesIn } from '../frontends/parse/observed.js';
-import { LineMap } from '../frontends/parse/lines.js';
-import { listLockImporters } from '../project/helpers/lock-importers.js';
-import type { Location } from '../project/records/index.js';
-import { describeLock } from '../project/verdict/fragments.js';
-import { listUnfilteredReports, locateCause, type RuleDefinition } from '../rules/define-rule.js';
-import { readDirectives, type Disable, type Directives } from '../rules/directives.js';
-import { formerRulesOf } from '../rules/former-rules.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { resolveRule } from '../rules/levels.js';
-import { RULE_PREFIX } from '../rules/prefix.js';
-import { lazy } from '../support/once.js';
-import type { Span } from '../support/types.js';
-import { attemptOr } from '../workspace/errors.js';
-import { defineFact } from '../workspace/text-facts.js';
-import { listFormerReports } from './baseline/former-reports.js';
-import type { Session } from './session.js';
-import { listLocks } from './summarize.js';
+import { luaLanguage } from '../frontends/lua/language.ts';
+import { directivesIn } from '../frontends/parse/observed.ts';
+import { LineMap } from '../frontends/parse/lines.ts';
+import { listLockImporters } from '../project/helpers/lock-importers.ts';
+import type { Location } from '../project/records/index.ts';
+import { describeLock } from '../project/verdict/fragments.ts';
+import { listUnfilteredReports, locateCause, type RuleDefinition } from '../rules/define-rule.ts';
+import { readDirectives, type Disable, type Directives } from '../rules/directives.ts';
+import { formerRulesOf } from '../rules/former-rules.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { resolveRule } from '../rules/levels.ts';
+import { RULE_PREFIX } from '../rules/prefix.ts';
+import { lazy } from '../support/once.ts';
+import type { Span } from '../support/types.ts';
+import { attemptOr } from '../workspace/errors.ts';
+import { defineFact } from '../workspace/text-facts.ts';
+import { listFormerReports } from './baseline/former-reports.ts';
+import type { Session } from './session.ts';
+import { listLocks } from './summarize.ts';
 
 export interface CommentFault extends Location {
   readonly kind: 'unknownRule' | 'unused';

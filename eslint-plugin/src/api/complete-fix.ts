@@ -3,23 +3,23 @@
  * make the token required. Editors and previews need the end of those steps, so they run the loop of `check --fix` on the findings of
  * one defect, and join its steps into one rewrite.
  */
-import { CHANGES } from '../fixes/changes.js';
-import { editBetween } from '../fixes/format.js';
-import { mapRange } from '../fixes/plan/apply.js';
-import type { FileChange, Fix, Rewrite } from '../fixes/result.js';
-import type { Finding } from '../project/records/index.js';
-import { distinct, groupBy } from '../support/groups.js';
-import { overlaps } from '../support/spans.js';
-import type { Text } from '../support/text.js';
-import type { Span } from '../support/types.js';
-import { groupDefects, isAboutOwnership, isSameKind } from './defects.js';
+import { CHANGES } from '../fixes/changes.ts';
+import { editBetween } from '../fixes/format.ts';
+import { mapRange } from '../fixes/plan/apply.ts';
+import type { FileChange, Fix, Rewrite } from '../fixes/result.ts';
+import type { Finding } from '../project/records/index.ts';
+import { distinct, groupBy } from '../support/groups.ts';
+import { overlaps } from '../support/spans.ts';
+import type { Text } from '../support/text.ts';
+import type { Span } from '../support/types.ts';
+import { groupDefects, isAboutOwnership, isSameKind } from './defects.ts';
 import {
   applyFixes,
   moveOtherRequests,
   type ChooseFix,
   type FileToFix,
   type ProjectToFix,
-} from './fix-loop.js';
+} from './fix-loop.ts';
 
 export interface CompletionOptions {
   /** The fix that was planned for the finding. If it is unsafe, the further steps for the same kind of defect may be unsafe too. */

@@ -1,16 +1,16 @@
 /** Stores the result of `completeFix` for showing. Its steps change the project's texts, so their inputs are collected one by one. */
 import { markRead, type Read } from 'lockproof-engine/reads';
-import { findAffectedLocks } from '../fixes/affected-locks.js';
-import type { Fix, Rewrite } from '../fixes/result.js';
-import type { Finding } from '../project/records/index.js';
-import { Interruption } from '../workspace/errors.js';
-import { listInputs } from '../workspace/inputs.js';
-import type { CompletionOptions } from './complete-fix.js';
-import { withoutTexts, withTexts, type StoredFix } from './fix-preview.js';
-import type { RequestOptions } from './options.js';
-import { recallFix, withRequest } from './plans.js';
-import type { Session } from './session.js';
-import { summarizeFile } from './summarize.js';
+import { findAffectedLocks } from '../fixes/affected-locks.ts';
+import type { Fix, Rewrite } from '../fixes/result.ts';
+import type { Finding } from '../project/records/index.ts';
+import { Interruption } from '../workspace/errors.ts';
+import { listInputs } from '../workspace/inputs.ts';
+import type { CompletionOptions } from './complete-fix.ts';
+import { withoutTexts, withTexts, type StoredFix } from './fix-preview.ts';
+import type { RequestOptions } from './options.ts';
+import { recallFix, withRequest } from './plans.ts';
+import type { Session } from './session.ts';
+import { summarizeFile } from './summarize.ts';
 
 export interface CompletePreview extends Rewrite {
   /** The findings that the edited files still have. Their lines have moved, so each is named by its function and its key. */

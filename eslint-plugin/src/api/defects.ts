@@ -1,10 +1,10 @@
 /** Groups findings by the change that removes them, so that every view shows one entry per defect. */
-import { isSameLanguage } from '../fixes/repairs/previews.js';
-import { rewritesCommands } from '../fixes/repairs/table.js';
-import { RULE_PREFIX } from '../rules/prefix.js';
-import { groupBy } from '../support/groups.js';
-import { compareLocations, idOfLocation } from '../project/verdict/fragments.js';
-import type { Finding, Location, Lock } from '../project/records/index.js';
+import { isSameLanguage } from '../fixes/repairs/previews.ts';
+import { rewritesCommands } from '../fixes/repairs/table.ts';
+import { RULE_PREFIX } from '../rules/prefix.ts';
+import { groupBy } from '../support/groups.ts';
+import { compareLocations, idOfLocation } from '../project/verdict/fragments.ts';
+import type { Finding, Location, Lock } from '../project/records/index.ts';
 
 export interface Defect<Item extends Finding = Finding> {
   /** The first names the defect. */

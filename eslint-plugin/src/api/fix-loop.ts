@@ -1,10 +1,10 @@
 /** Applies fixes in memory. Each is planned and verified on the result of all earlier ones that it may depend on. */
-import { areIndependent, chainFixes } from '../fixes/index.js';
-import { mapRange } from '../fixes/plan/apply.js';
-import type { Rewrite } from '../fixes/result.js';
-import type { FileSummary, Finding } from '../project/records/index.js';
-import type { Span } from '../support/types.js';
-import { isLeak } from './defects.js';
+import { areIndependent, chainFixes } from '../fixes/index.ts';
+import { mapRange } from '../fixes/plan/apply.ts';
+import type { Rewrite } from '../fixes/result.ts';
+import type { FileSummary, Finding } from '../project/records/index.ts';
+import type { Span } from '../support/types.ts';
+import { isLeak } from './defects.ts';
 
 /** A fix may uncover another finding. The bound ends two fixes that undo each other. */
 const MAX_FIXES_PER_FINDING = 4;

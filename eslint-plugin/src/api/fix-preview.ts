@@ -1,7 +1,7 @@
 /** A fix in the form that is stored between runs: its edits, without the two texts of each file. */
-import { applyEdits } from '../fixes/plan/apply.js';
-import type { Declined, FileChange, Fix, Rewrite } from '../fixes/result.js';
-import type { FileStore } from '../workspace/store.js';
+import { applyEdits } from '../fixes/plan/apply.ts';
+import type { Declined, FileChange, Fix, Rewrite } from '../fixes/result.ts';
+import type { FileStore } from '../workspace/store.ts';
 
 export type StoredFix = Declined | (Omit<Rewrite, 'files'> & { files: Pick<FileChange, 'edits' | 'path'>[] });
 

@@ -3,10 +3,10 @@
  * works with canonical paths, so the paths below such a folder are translated in all arguments, callbacks and results.
  */
 import { resolve, sep } from 'node:path';
-import { getOrInsert } from '../support/groups.js';
-import { canonicalPath } from '../workspace/canonical-path.js';
-import { Project } from './project.js';
-import type { ProjectOptions } from './options.js';
+import { getOrInsert } from '../support/groups.ts';
+import { canonicalPath } from '../workspace/canonical-path.ts';
+import { Project } from './project.ts';
+import type { ProjectOptions } from './options.ts';
 
 type Side = 'host' | 'project';
 

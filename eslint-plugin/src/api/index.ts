@@ -1,56 +1,56 @@
 /** `eslint-plugin-lockproof/project`: the project model for command lines and editors. It needs neither ESLint nor TypeScript. */
 import { dirname } from 'node:path';
-import { pageOf } from '../support/page.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import type { Program } from '../support/types.js';
-import { javascriptFrontend, parseFile } from '../frontends/parse/index.js';
-import { parseJavaScript } from '../frontends/parse/javascript.js';
-import { createProject } from './host-spelling.js';
-import type { Project } from './project.js';
+import { pageOf } from '../support/page.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import type { Program } from '../support/types.ts';
+import { javascriptFrontend, parseFile } from '../frontends/parse/index.ts';
+import { parseJavaScript } from '../frontends/parse/javascript.ts';
+import { createProject } from './host-spelling.ts';
+import type { Project } from './project.ts';
 
-export type { Preset } from '../workspace/settings.js';
-export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.js';
-export { annotationFor, type Annotation } from '../semantic/syntax/annotations.js';
-export { findCacheFolder } from '../workspace/cache-file.js';
-export { canonicalPath } from '../workspace/canonical-path.js';
-export { mapRange } from '../fixes/plan/apply.js';
-export { formatChange } from '../fixes/format.js';
-export { CONFIG_FILE } from '../workspace/config.js';
-export { buildConfigSchema, validateSettings } from '../rules/config-schema.js';
-export { isRenamed } from './baseline/callers.js';
-export { quoteCode } from './baseline/candidates.js';
-export { readConfiguredBaseline, type Acceptance } from './baseline/configured.js';
+export type { Preset } from '../workspace/settings.ts';
+export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.ts';
+export { annotationFor, type Annotation } from '../semantic/syntax/annotations.ts';
+export { findCacheFolder } from '../workspace/cache-file.ts';
+export { canonicalPath } from '../workspace/canonical-path.ts';
+export { mapRange } from '../fixes/plan/apply.ts';
+export { formatChange } from '../fixes/format.ts';
+export { CONFIG_FILE } from '../workspace/config.ts';
+export { buildConfigSchema, validateSettings } from '../rules/config-schema.ts';
+export { isRenamed } from './baseline/callers.ts';
+export { quoteCode } from './baseline/candidates.ts';
+export { readConfiguredBaseline, type Acceptance } from './baseline/configured.ts';
 export {
   formatBaseline,
   pruneBaseline,
   readBaseline,
   type Entry as BaselineEntry,
-} from './baseline/format.js';
-export { subtractBaseline } from './baseline/subtract.js';
-export type { CommentFault } from './comment-faults.js';
-export type { CompletionOptions } from './complete-fix.js';
-export { compareUrgency, groupDefects, joinByRepair, splitByFault, type Defect } from './defects.js';
-export { leavesDecision, type Repair, type RepairStep } from '../fixes/repairs/index.js';
-export { decode, encode, type FileContent, type FileEncoding } from '../workspace/encoding.js';
-export { CancelledError, ConfigError, ParseError } from '../workspace/errors.js';
-export { foldersAbove } from '../workspace/files.js';
+} from './baseline/format.ts';
+export { subtractBaseline } from './baseline/subtract.ts';
+export type { CommentFault } from './comment-faults.ts';
+export type { CompletionOptions } from './complete-fix.ts';
+export { compareUrgency, groupDefects, joinByRepair, splitByFault, type Defect } from './defects.ts';
+export { leavesDecision, type Repair, type RepairStep } from '../fixes/repairs/index.ts';
+export { decode, encode, type FileContent, type FileEncoding } from '../workspace/encoding.ts';
+export { CancelledError, ConfigError, ParseError } from '../workspace/errors.ts';
+export { foldersAbove } from '../workspace/files.ts';
 export {
   languageOfFile,
   LANGUAGES,
   needsFrontend,
   type FrontendId,
   type LanguageId,
-} from '../workspace/languages.js';
-export { listHelperCallers } from '../project/helpers/helper-callers.js';
-export { overlaps } from '../support/spans.js';
-export { MAX_FILE_BYTES } from '../project/model.js';
-export type { HostConfig, ProjectOptions, RequestOptions } from './options.js';
+} from '../workspace/languages.ts';
+export { listHelperCallers } from '../project/helpers/helper-callers.ts';
+export { overlaps } from '../support/spans.ts';
+export { MAX_FILE_BYTES } from '../project/model.ts';
+export type { HostConfig, ProjectOptions, RequestOptions } from './options.ts';
 export type { Project };
-export type * from '../project/records/index.js';
-export { isAdvisory, isAssumption } from '../project/records/texts.js';
-export { explainUndecided, type Doubt } from '../project/verdict/obligations.js';
-export { isTracked } from '../workspace/tracked.js';
-export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.js';
+export type * from '../project/records/index.ts';
+export { isAdvisory, isAssumption } from '../project/records/texts.ts';
+export { explainUndecided, type Doubt } from '../project/verdict/obligations.ts';
+export { isTracked } from '../workspace/tracked.ts';
+export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.ts';
 export { createProject, pageOf };
 
 /** For a host without a project. It reads the files from disk, whereas the project's method also knows unsaved texts. */

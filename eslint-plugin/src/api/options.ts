@@ -1,10 +1,10 @@
 /** What a host passes to a project, and to each of its requests. */
 import type { Read } from 'lockproof-engine/reads';
-import type { Parse } from '../frontends/parse/index.js';
-import type { Text } from '../support/text.js';
-import type { RuleEntries } from '../workspace/config.js';
-import type { FrontendId } from '../workspace/languages.js';
-import type { Preset } from '../workspace/settings.js';
+import type { Parse } from '../frontends/parse/index.ts';
+import type { Text } from '../support/text.ts';
+import type { RuleEntries } from '../workspace/config.ts';
+import type { FrontendId } from '../workspace/languages.ts';
+import type { Preset } from '../workspace/settings.ts';
 
 /** The part of a host's own configuration that applies to one file. */
 export interface HostConfig {

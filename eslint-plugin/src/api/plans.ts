@@ -1,23 +1,23 @@
 /** Plans the fixes of a finding that a host names. These functions run inside a request of the session. */
-import { declineUnplanned, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.js';
-import { findTokenFinding, listLockRequests } from '../fixes/plan/lock-requests.js';
-import { REASONS } from '../fixes/reasons.js';
-import type { Declined, Fix } from '../fixes/result.js';
-import type { Finding } from '../project/records/index.js';
-import { respectDisableComments } from '../rules/disabled-code.js';
-import { spanOf } from '../semantic/sources.js';
-import { groupBy } from '../support/groups.js';
-import { once } from '../support/once.js';
-import { overlaps } from '../support/spans.js';
-import type { Span } from '../support/types.js';
-import { attempt } from '../workspace/errors.js';
-import { languageOfFile } from '../workspace/languages.js';
-import type { AppliedRewrite } from './fix-loop.js';
-import { withoutTexts, withTexts } from './fix-preview.js';
-import type { EditOptions } from './options.js';
-import type { Session } from './session.js';
-import { listReports, summarizeFile } from './summarize.js';
-import { QueryBudgetError } from '../semantic/budget.js';
+import { declineUnplanned, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.ts';
+import { findTokenFinding, listLockRequests } from '../fixes/plan/lock-requests.ts';
+import { REASONS } from '../fixes/reasons.ts';
+import type { Declined, Fix } from '../fixes/result.ts';
+import type { Finding } from '../project/records/index.ts';
+import { respectDisableComments } from '../rules/disabled-code.ts';
+import { spanOf } from '../semantic/sources.ts';
+import { groupBy } from '../support/groups.ts';
+import { once } from '../support/once.ts';
+import { overlaps } from '../support/spans.ts';
+import type { Span } from '../support/types.ts';
+import { attempt } from '../workspace/errors.ts';
+import { languageOfFile } from '../workspace/languages.ts';
+import type { AppliedRewrite } from './fix-loop.ts';
+import { withoutTexts, withTexts } from './fix-preview.ts';
+import type { EditOptions } from './options.ts';
+import type { Session } from './session.ts';
+import { listReports, summarizeFile } from './summarize.ts';
+import { QueryBudgetError } from '../semantic/budget.ts';
 
 export type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
 

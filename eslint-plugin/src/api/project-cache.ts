@@ -1,10 +1,10 @@
 /** Stores a project's results between runs, and passes them between threads. The host's configuration of each file is an input too. */
-import type { Model } from '../project/interfaces.js';
-import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.js';
-import { groupBy } from '../support/groups.js';
-import type { CacheFile } from '../workspace/cache-file.js';
-import { inputOfSettings } from '../workspace/inputs.js';
-import { LAYOUT } from '../workspace/store.js';
+import type { Model } from '../project/interfaces.ts';
+import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.ts';
+import { groupBy } from '../support/groups.ts';
+import type { CacheFile } from '../workspace/cache-file.ts';
+import { inputOfSettings } from '../workspace/inputs.ts';
+import { LAYOUT } from '../workspace/store.ts';
 
 /** The paths that had each configuration, by its JSON. */
 type ConfiguredPaths = ReadonlyMap<string, readonly string[]>;

@@ -1,36 +1,36 @@
 /** The project model for hosts other than ESLint. Requests are asynchronous only because frontends load on demand. */
 import { join } from 'node:path';
 import type { Read } from 'lockproof-engine/reads';
-import { findAffectedLocks, type AffectedLocks } from '../fixes/affected-locks.js';
-import { fixedRace, type FixRequest, type PlanOptions } from '../fixes/index.js';
-import { supportsRuntime } from '../fixes/manifest.js';
-import { writeRepair, type Repair, type RepairedDefect } from '../fixes/repairs/index.js';
-import type { FileChange, Fix, Rewrite } from '../fixes/result.js';
-import { listCallerRaces, type CallerRace } from '../locks/caller-race.js';
-import type { LockRace } from '../locks/race-diagram.js';
-import { describeChange } from '../project/cache/dependents.js';
-import { joinLock, omitHelpers } from '../project/verdict/join.js';
-import type { FileSummary, Finding, Lock } from '../project/records/index.js';
-import { resolveRule } from '../rules/levels.js';
-import { groupBy } from '../support/groups.js';
-import type { Text } from '../support/text.js';
-import type { Span } from '../support/types.js';
-import { canonicalPath } from '../workspace/canonical-path.js';
-import { CONFIG_FILE, type ProjectConfig } from '../workspace/config.js';
-import type { FileContent } from '../workspace/encoding.js';
-import { consultBaseline, type Acceptance } from './baseline/configured.js';
-import { BaselineQueries } from './baseline/queries.js';
-import { listCommentFaults, type CommentFault } from './comment-faults.js';
-import { completeFix, type CompletionOptions } from './complete-fix.js';
-import { previewCompleteFix, type CompletePreview } from './complete-preview.js';
+import { findAffectedLocks, type AffectedLocks } from '../fixes/affected-locks.ts';
+import { fixedRace, type FixRequest, type PlanOptions } from '../fixes/index.ts';
+import { supportsRuntime } from '../fixes/manifest.ts';
+import { writeRepair, type Repair, type RepairedDefect } from '../fixes/repairs/index.ts';
+import type { FileChange, Fix, Rewrite } from '../fixes/result.ts';
+import { listCallerRaces, type CallerRace } from '../locks/caller-race.ts';
+import type { LockRace } from '../locks/race-diagram.ts';
+import { describeChange } from '../project/cache/dependents.ts';
+import { joinLock, omitHelpers } from '../project/verdict/join.ts';
+import type { FileSummary, Finding, Lock } from '../project/records/index.ts';
+import { resolveRule } from '../rules/levels.ts';
+import { groupBy } from '../support/groups.ts';
+import type { Text } from '../support/text.ts';
+import type { Span } from '../support/types.ts';
+import { canonicalPath } from '../workspace/canonical-path.ts';
+import { CONFIG_FILE, type ProjectConfig } from '../workspace/config.ts';
+import type { FileContent } from '../workspace/encoding.ts';
+import { consultBaseline, type Acceptance } from './baseline/configured.ts';
+import { BaselineQueries } from './baseline/queries.ts';
+import { listCommentFaults, type CommentFault } from './comment-faults.ts';
+import { completeFix, type CompletionOptions } from './complete-fix.ts';
+import { previewCompleteFix, type CompletePreview } from './complete-preview.ts';
 import {
   applyFixes,
   type AppliedRewrite,
   type ChooseFix,
   type FileToFix,
   type ProjectToFix,
-} from './fix-loop.js';
-import type { EditOptions, ProjectOptions, RequestOptions, VisitOptions } from './options.js';
+} from './fix-loop.ts';
+import type { EditOptions, ProjectOptions, RequestOptions, VisitOptions } from './options.ts';
 import {
   planAllFixes,
   planRequest,
@@ -39,12 +39,12 @@ import {
   withRequest,
   type ApplyOptions,
   type FindingId,
-} from './plans.js';
-import type { ProjectCache } from './project-cache.js';
-import { SafeFixes } from './safe-fixes.js';
-import { Session } from './session.js';
-import { shareScripts, type Originals } from './shared-scripts.js';
-import { summarizeFile } from './summarize.js';
+} from './plans.ts';
+import type { ProjectCache } from './project-cache.ts';
+import { SafeFixes } from './safe-fixes.ts';
+import { Session } from './session.ts';
+import { shareScripts, type Originals } from './shared-scripts.ts';
+import { summarizeFile } from './summarize.ts';
 
 /** Paths are absolute. Every request may reject with a `ConfigError`. */
 export class Project {

@@ -1,12 +1,12 @@
 /** The order in which a preset, `lockproof.config.json` and a host's configuration set the rules. */
-import { RULE_PREFIX } from '../rules/prefix.js';
-import { PRESETS, type Preset } from '../workspace/settings.js';
-import { resolveRule, UNSELECTED } from '../rules/levels.js';
-import { presetRules } from '../rules/presets.js';
-import type { Finding } from '../project/records/index.js';
-import { formerRulesOf, movedFrom } from '../rules/former-rules.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import type { RuleEntries } from '../workspace/config.js';
+import { RULE_PREFIX } from '../rules/prefix.ts';
+import { PRESETS, type Preset } from '../workspace/settings.ts';
+import { resolveRule, UNSELECTED } from '../rules/levels.ts';
+import { presetRules } from '../rules/presets.ts';
+import type { Finding } from '../project/records/index.ts';
+import { formerRulesOf, movedFrom } from '../rules/former-rules.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import type { RuleEntries } from '../workspace/config.ts';
 
 /** ESLint does not say who set a level, so one that a preset has counts as a default and not as the user's choice. */
 function withoutDefaults(hosted: RuleEntries): RuleEntries {

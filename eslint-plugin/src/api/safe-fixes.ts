@@ -2,20 +2,20 @@
  * Applies safe fixes, and takes back each one whose result has a new finding. A plan verifies only the runs that it knows to go through
  * its edits, so this analyses the result as the next check will. Only the end counts, because a step may leave a finding for the next.
  */
-import { CHANGES } from '../fixes/changes.js';
-import { isWithin, mapRange, placeEdits } from '../fixes/plan/apply.js';
-import type { FileChange, Fix, Rewrite } from '../fixes/result.js';
-import type { Finding } from '../project/records/index.js';
-import { overlaps } from '../support/spans.js';
-import type { Span } from '../support/types.js';
-import { isSameKind } from './defects.js';
+import { CHANGES } from '../fixes/changes.ts';
+import { isWithin, mapRange, placeEdits } from '../fixes/plan/apply.ts';
+import type { FileChange, Fix, Rewrite } from '../fixes/result.ts';
+import type { Finding } from '../project/records/index.ts';
+import { overlaps } from '../support/spans.ts';
+import type { Span } from '../support/types.ts';
+import { isSameKind } from './defects.ts';
 import {
   applyFixes,
   type AppliedRewrite,
   type ChooseFix,
   type FileToFix,
   type ProjectToFix,
-} from './fix-loop.js';
+} from './fix-loop.ts';
 
 interface Host extends ProjectToFix {
   readonly dependentsOf: (paths: readonly string[]) => Promise<string[]>;

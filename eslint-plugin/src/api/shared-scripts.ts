@@ -4,27 +4,27 @@
  */
 import { extname } from 'node:path';
 import { isClientPackage } from 'lockproof-engine/clients';
-import { isDirective, specifierOf, syntaxOf } from '../fixes/javascript/import/syntax.js';
-import { followImports } from '../project/description/tests/test-files.js';
-import { asCode, prepend, removeStatement } from '../fixes/javascript/text/edits.js';
-import { exportFromCommonJs, importConstant } from '../fixes/javascript/text/move-constant.js';
-import { Names } from '../fixes/javascript/text/names.js';
-import { applyDraft, isGeneratorOutput } from '../fixes/plan/assess.js';
-import { decline, type DraftEdit } from '../fixes/plan/draft.js';
-import type { FileChange } from '../fixes/result.js';
-import { modelOf } from '../project/cache/source-file.js';
-import { isEsModule, memberOf } from '../semantic/resolution/members.js';
-import { isUsedOnlyByName } from '../semantic/resolution/module-uses.js';
-import { FILE } from '../semantic/reach.js';
-import { listScriptConstants, type ScriptConstant } from '../semantic/redis/script-constants.js';
-import { sourceOf, textOf, type SourceFile } from '../semantic/sources.js';
-import { groupBy } from '../support/groups.js';
-import type { Node } from '../support/types.js';
-import { attempt } from '../workspace/errors.js';
-import { isScript } from '../workspace/languages.js';
-import { isPublished, manifestsAbove } from '../workspace/manifests.js';
-import type { Session } from './session.js';
-import { summarizeFile } from './summarize.js';
+import { isDirective, specifierOf, syntaxOf } from '../fixes/javascript/import/syntax.ts';
+import { followImports } from '../project/description/tests/test-files.ts';
+import { asCode, prepend, removeStatement } from '../fixes/javascript/text/edits.ts';
+import { exportFromCommonJs, importConstant } from '../fixes/javascript/text/move-constant.ts';
+import { Names } from '../fixes/javascript/text/names.ts';
+import { applyDraft, isGeneratorOutput } from '../fixes/plan/assess.ts';
+import { decline, type DraftEdit } from '../fixes/plan/draft.ts';
+import type { FileChange } from '../fixes/result.ts';
+import { modelOf } from '../project/cache/source-file.ts';
+import { isEsModule, memberOf } from '../semantic/resolution/members.ts';
+import { isUsedOnlyByName } from '../semantic/resolution/module-uses.ts';
+import { FILE } from '../semantic/reach.ts';
+import { listScriptConstants, type ScriptConstant } from '../semantic/redis/script-constants.ts';
+import { sourceOf, textOf, type SourceFile } from '../semantic/sources.ts';
+import { groupBy } from '../support/groups.ts';
+import type { Node } from '../support/types.ts';
+import { attempt } from '../workspace/errors.ts';
+import { isScript } from '../workspace/languages.ts';
+import { isPublished, manifestsAbove } from '../workspace/manifests.ts';
+import type { Session } from './session.ts';
+import { summarizeFile } from './summarize.ts';
 
 /** The text that each fixed file had before its first fix. */
 export type Originals = ReadonlyMap<string, Pick<FileChange, 'before'>>;

@@ -3,9 +3,9 @@ import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { hasTrait, isTokenAdvice, obligationRefutedBy } from 'lockproof-engine';
 import { track, type Read } from 'lockproof-engine/reads';
-import { findSwallowingHandler, quoteFinding } from '../fixes/repairs/quote.js';
-import type { FileLock } from '../locks/index.js';
-import { isSentAtShutdown } from '../project/description/sites/shutdown.js';
+import { findSwallowingHandler, quoteFinding } from '../fixes/repairs/quote.ts';
+import type { FileLock } from '../locks/index.ts';
+import { isSentAtShutdown } from '../project/description/sites/shutdown.ts';
 import {
   hasExcludedCause,
   locateCause,
@@ -16,26 +16,26 @@ import {
   type Report,
   type RuleDefinition,
   type RuleOptions,
-} from '../rules/define-rule.js';
-import { RULE_PREFIX } from '../rules/prefix.js';
-import { locate } from '../semantic/sources.js';
-import { getOrInsert, groupBy } from '../support/groups.js';
-import { outlineOf } from '../locks/outline.js';
-import { raceOf } from '../locks/race.js';
-import { luaLanguage } from '../frontends/lua/language.js';
-import { soleKeyPatternOf } from '../rules/messages.js';
-import type { Model, OpenFile } from '../project/interfaces.js';
-import { resolveRule, UNSELECTED } from '../rules/levels.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { listUnreportedIds } from '../rules/unreported.js';
-import { placeOf } from '../semantic/syntax/place.js';
-import { fill, type Text } from '../support/text.js';
-import { listAcceptedCode, listAssumptions, listCallerGaps } from '../project/verdict/assumptions.js';
-import { sortSightings } from '../project/verdict/basis.js';
-import type { RuleEntries } from '../workspace/config.js';
-import { findReferences } from '../project/key-search/references.js';
-import { readDirectives, type Comment } from '../rules/directives.js';
-import { attempt } from '../workspace/errors.js';
+} from '../rules/define-rule.ts';
+import { RULE_PREFIX } from '../rules/prefix.ts';
+import { locate } from '../semantic/sources.ts';
+import { getOrInsert, groupBy } from '../support/groups.ts';
+import { outlineOf } from '../locks/outline.ts';
+import { raceOf } from '../locks/race.ts';
+import { luaLanguage } from '../frontends/lua/language.ts';
+import { soleKeyPatternOf } from '../rules/messages.ts';
+import type { Model, OpenFile } from '../project/interfaces.ts';
+import { resolveRule, UNSELECTED } from '../rules/levels.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { listUnreportedIds } from '../rules/unreported.ts';
+import { placeOf } from '../semantic/syntax/place.ts';
+import { fill, type Text } from '../support/text.ts';
+import { listAcceptedCode, listAssumptions, listCallerGaps } from '../project/verdict/assumptions.ts';
+import { sortSightings } from '../project/verdict/basis.ts';
+import type { RuleEntries } from '../workspace/config.ts';
+import { findReferences } from '../project/key-search/references.ts';
+import { readDirectives, type Comment } from '../rules/directives.ts';
+import { attempt } from '../workspace/errors.ts';
 import {
   compareLocations,
   describeLock,
@@ -43,22 +43,22 @@ import {
   idOfLock,
   listAnnotationGaps,
   listEngineGaps,
-} from '../project/verdict/fragments.js';
-import { languageOfFile } from '../workspace/languages.js';
-import { directivesIn } from '../frontends/parse/observed.js';
-import { defineQuery } from '../project/cache/queries.js';
-import { once } from '../support/once.js';
-import { lazyUntilChanged } from '../workspace/cache.js';
-import { listInputs, pathOfInput } from '../workspace/inputs.js';
-import { defineFact } from '../workspace/text-facts.js';
-import { MAX_FILE_BYTES } from '../project/model.js';
-import { LineMap } from '../frontends/parse/lines.js';
-import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records/index.js';
-import { createGap, OUTCOMES } from '../project/records/texts.js';
-import { applyFormerRules } from './rule-layers.js';
-import { wordResult, type StoredFinding, type StoredResult, type Worded } from './wording.js';
-import { codeOf } from '../frontends/parse/components.js';
-import { QueryBudgetError } from '../semantic/budget.js';
+} from '../project/verdict/fragments.ts';
+import { languageOfFile } from '../workspace/languages.ts';
+import { directivesIn } from '../frontends/parse/observed.ts';
+import { defineQuery } from '../project/cache/queries.ts';
+import { once } from '../support/once.ts';
+import { lazyUntilChanged } from '../workspace/cache.ts';
+import { listInputs, pathOfInput } from '../workspace/inputs.ts';
+import { defineFact } from '../workspace/text-facts.ts';
+import { MAX_FILE_BYTES } from '../project/model.ts';
+import { LineMap } from '../frontends/parse/lines.ts';
+import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records/index.ts';
+import { createGap, OUTCOMES } from '../project/records/texts.ts';
+import { applyFormerRules } from './rule-layers.ts';
+import { wordResult, type StoredFinding, type StoredResult, type Worded } from './wording.ts';
+import { codeOf } from '../frontends/parse/components.ts';
+import { QueryBudgetError } from '../semantic/budget.ts';
 
 export interface SummaryRequest {
   readonly model: Model;

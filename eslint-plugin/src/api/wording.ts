@@ -1,10 +1,10 @@
 /** A stored result keeps places, which an edit shifts. This turns them into the texts that name a line: messages, and the ids of locks. */
-import { idOfAnchor } from '../project/verdict/fragments.js';
-import type { FileSummary, Finding, Location } from '../project/records/index.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { RULE_PREFIX } from '../rules/prefix.js';
-import { once } from '../support/once.js';
-import { fill, inLanguage, type Text, type TextData } from '../support/text.js';
+import { idOfAnchor } from '../project/verdict/fragments.ts';
+import type { FileSummary, Finding, Location } from '../project/records/index.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { RULE_PREFIX } from '../rules/prefix.ts';
+import { once } from '../support/once.ts';
+import { fill, inLanguage, type Text, type TextData } from '../support/text.ts';
 
 type Wording = Pick<Finding, 'harm' | 'headline' | 'message'>;
 

@@ -1,15 +1,15 @@
 /** Released names that have been replaced. This file is also the `eslint-plugin-lockproof/map` sub-path. */
-import { addTo } from '../support/groups.js';
-import { mayContainLock } from '../workspace/prefilter.js';
-import { LANGUAGES as SUPPORTED, type FrontendId } from '../workspace/languages.js';
+import { addTo } from '../support/groups.ts';
+import { mayContainLock } from '../workspace/prefilter.ts';
+import { LANGUAGES as SUPPORTED, type FrontendId } from '../workspace/languages.ts';
 import {
   findPartner,
   pairGroups,
   type FileGroup,
   type FileLocks,
   type GroupedCommand,
-} from '../locks/pairing.js';
-import type { Partners } from '../workspace/settings.js';
+} from '../locks/pairing.ts';
+import type { Partners } from '../workspace/settings.ts';
 
 export type { FileLocks };
 

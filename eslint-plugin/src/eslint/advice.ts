@@ -1,12 +1,12 @@
 /** The last sentence of a message whose finding `eslint --fix` leaves: the command that fixes it, or the repair by hand. */
-import { REASONS } from '../fixes/reasons.js';
-import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.js';
-import type { Fix } from '../fixes/result.js';
+import { REASONS } from '../fixes/reasons.ts';
+import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.ts';
+import type { Fix } from '../fixes/result.ts';
 import installFolder from '../install-folder.cjs';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { pageOf } from '../support/page.js';
-import { escapeRegExp } from '../support/regexp.js';
-import { fill, inLanguage, type Text, type TextData } from '../support/text.js';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { pageOf } from '../support/page.ts';
+import { escapeRegExp } from '../support/regexp.ts';
+import { fill, inLanguage, type Text, type TextData } from '../support/text.ts';
 
 const LANGUAGES = ['en', 'zh'] as const;
 

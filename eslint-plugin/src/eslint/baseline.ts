@@ -3,23 +3,23 @@
  * helper. ESLint reports the call, because a commit hook lints only the changed file.
  */
 import { isTokenDefect } from 'lockproof-engine';
-import { quoteCode, type BareFinding, type Findings } from '../api/baseline/candidates.js';
-import { consultBaseline, readConfiguredBaseline, type Acceptance } from '../api/baseline/configured.js';
-import { subtractBaseline } from '../api/baseline/subtract.js';
-import { listLocks } from '../api/summarize.js';
-import { LineMap } from '../frontends/parse/lines.js';
-import { describeLock } from '../project/verdict/fragments.js';
-import type { Model } from '../project/interfaces.js';
-import { runRule, type Message, type RuleDefinition } from '../rules/define-rule.js';
-import { formerRulesOf } from '../rules/former-rules.js';
-import { RULE_PREFIX } from '../rules/prefix.js';
-import { distinct, getOrInsert } from '../support/groups.js';
-import type { Phrase, Texts } from '../support/text.js';
-import type { ProjectConfig } from '../workspace/config.js';
-import { attemptOr } from '../workspace/errors.js';
-import { PROGRAM } from './advice.js';
-import { quotePlace } from './bulk-suppressions.js';
-import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
+import { quoteCode, type BareFinding, type Findings } from '../api/baseline/candidates.ts';
+import { consultBaseline, readConfiguredBaseline, type Acceptance } from '../api/baseline/configured.ts';
+import { subtractBaseline } from '../api/baseline/subtract.ts';
+import { listLocks } from '../api/summarize.ts';
+import { LineMap } from '../frontends/parse/lines.ts';
+import { describeLock } from '../project/verdict/fragments.ts';
+import type { Model } from '../project/interfaces.ts';
+import { runRule, type Message, type RuleDefinition } from '../rules/define-rule.ts';
+import { formerRulesOf } from '../rules/former-rules.ts';
+import { RULE_PREFIX } from '../rules/prefix.ts';
+import { distinct, getOrInsert } from '../support/groups.ts';
+import type { Phrase, Texts } from '../support/text.ts';
+import type { ProjectConfig } from '../workspace/config.ts';
+import { attemptOr } from '../workspace/errors.ts';
+import { PROGRAM } from './advice.ts';
+import { quotePlace } from './bulk-suppressions.ts';
+import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.ts';
 
 /** Every rule has these messages under ESLint. */
 export const RECORDED_HELPER: Texts<'baselineConflict' | 'callsRecordedHelper'> = {

@@ -1,5 +1,5 @@
 /** Tells a run over many files from the single requests of an editor. ESLint does not tell a plugin which it is. */
-import { REVALIDATE_MS } from '../workspace/json.js';
+import { REVALIDATE_MS } from '../workspace/json.ts';
 
 /** Comparing a large repository with the disk takes as long as linting dozens of files. */
 const BATCH_POLL_MS = 60_000;

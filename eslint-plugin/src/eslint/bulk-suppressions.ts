@@ -1,12 +1,12 @@
 /** ESLint's baseline, `eslint-suppressions.json`. It counts by file, so a report that follows from another file's has to look itself. */
 import { relative, resolve, sep } from 'node:path';
-import { RULE_PREFIX } from '../rules/prefix.js';
-import type { LineOfFile } from '../support/text.js';
-import { canonicalPath } from '../workspace/canonical-path.js';
-import { digestOf } from '../workspace/digest.js';
-import { readText } from '../workspace/files.js';
-import { isObject, parseJsonObject } from '../workspace/json.js';
-import { readFlags } from './command-line.js';
+import { RULE_PREFIX } from '../rules/prefix.ts';
+import type { LineOfFile } from '../support/text.ts';
+import { canonicalPath } from '../workspace/canonical-path.ts';
+import { digestOf } from '../workspace/digest.ts';
+import { readText } from '../workspace/files.ts';
+import { isObject, parseJsonObject } from '../workspace/json.ts';
+import { readFlags } from './command-line.ts';
 
 const locateFile = (root: string): string => resolve(root, String(readFlags()['suppressions-location']));
 

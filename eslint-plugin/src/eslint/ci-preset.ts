@@ -1,14 +1,14 @@
 /** The preset `ci`: the rules that `lockproof check` runs, as errors, because `check` also fails on a warning. */
 import { join } from 'node:path';
 import type { Linter } from 'eslint';
-import { buildConfigSchema } from '../rules/config-schema.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { RULE_PREFIX } from '../rules/prefix.js';
-import { resolveRule } from '../rules/levels.js';
-import { presetRules } from '../rules/presets.js';
-import { CONFIG_FILE, NO_CONFIG, type ProjectConfig } from '../workspace/config.js';
-import { ConfigError, recoverFrom } from '../workspace/errors.js';
-import { Workspace } from '../workspace/workspace.js';
+import { buildConfigSchema } from '../rules/config-schema.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { RULE_PREFIX } from '../rules/prefix.ts';
+import { resolveRule } from '../rules/levels.ts';
+import { presetRules } from '../rules/presets.ts';
+import { CONFIG_FILE, NO_CONFIG, type ProjectConfig } from '../workspace/config.ts';
+import { ConfigError, recoverFrom } from '../workspace/errors.ts';
+import { Workspace } from '../workspace/workspace.ts';
 
 /** A shared setting of ESLint. It makes the rules skip generated files, as `check` does, and follow every module to the locks that import it. */
 export const IS_CI = 'lockproof/ci';

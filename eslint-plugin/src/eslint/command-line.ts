@@ -2,11 +2,11 @@
 import { realpathSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
-import { lazy } from '../support/once.js';
-import { canonicalPath } from '../workspace/canonical-path.js';
-import { attempt } from '../workspace/errors.js';
-import { readText } from '../workspace/files.js';
-import { parseJsonObject } from '../workspace/json.js';
+import { lazy } from '../support/once.ts';
+import { canonicalPath } from '../workspace/canonical-path.ts';
+import { attempt } from '../workspace/errors.ts';
+import { readText } from '../workspace/files.ts';
+import { parseJsonObject } from '../workspace/json.ts';
 
 const OPTIONS = {
   cache: { type: 'boolean' },

@@ -2,13 +2,13 @@
  * Reports, in the linted file, the findings that it causes in other files. `eslint --cache` and lint-staged lint only what has
  * changed, so they would miss a lock that an edit to its token module, script or helper has broken.
  */
-import { nameLock } from '../api/summarize.js';
-import { directivesIn } from '../frontends/parse/observed.js';
-import type { FileLock } from '../locks/index.js';
-import { listCauses, type Cause } from '../project/verdict/causes.js';
-import { listLockImporters } from '../project/helpers/lock-importers.js';
-import type { Model } from '../project/interfaces.js';
-import type { Finding, Location } from '../project/records/index.js';
+import { nameLock } from '../api/summarize.ts';
+import { directivesIn } from '../frontends/parse/observed.ts';
+import type { FileLock } from '../locks/index.ts';
+import { listCauses, type Cause } from '../project/verdict/causes.ts';
+import { listLockImporters } from '../project/helpers/lock-importers.ts';
+import type { Model } from '../project/interfaces.ts';
+import type { Finding, Location } from '../project/records/index.ts';
 import {
   hasExcludedCause,
   locateCause,
@@ -17,14 +17,14 @@ import {
   type Message,
   type RuleDefinition,
   type RuleOptions,
-} from '../rules/define-rule.js';
-import { readDirectives } from '../rules/directives.js';
-import { resolveRule } from '../rules/levels.js';
-import { findFile } from '../semantic/sources.js';
-import { distinct } from '../support/groups.js';
-import type { Text, Texts } from '../support/text.js';
-import { attemptOr } from '../workspace/errors.js';
-import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.js';
+} from '../rules/define-rule.ts';
+import { readDirectives } from '../rules/directives.ts';
+import { resolveRule } from '../rules/levels.ts';
+import { findFile } from '../semantic/sources.ts';
+import { distinct } from '../support/groups.ts';
+import type { Text, Texts } from '../support/text.ts';
+import { attemptOr } from '../workspace/errors.ts';
+import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.ts';
 
 /** Every rule has this message under ESLint. */
 export const BREAKS_LOCK: Text = {

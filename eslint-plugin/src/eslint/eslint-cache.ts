@@ -4,9 +4,9 @@
  */
 import { rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { attempt } from '../workspace/errors.js';
-import { namesIn, readText } from '../workspace/files.js';
-import { readFlags, writesFixes } from './command-line.js';
+import { attempt } from '../workspace/errors.ts';
+import { namesIn, readText } from '../workspace/files.ts';
+import { readFlags, writesFixes } from './command-line.ts';
 
 /** The texts on disk of the files for which a fix was offered. */
 const unfixed = new Map<string, string | null>();

@@ -1,13 +1,13 @@
 /** Applies the comments and settings of a finding's former rules. ESLint itself knows only the rule that reports. */
 import type { Rule } from 'eslint';
-import type { Message, RuleDefinition } from '../rules/define-rule.js';
-import { readDirectives, type Comment } from '../rules/directives.js';
-import { formerRulesOf, movedFrom } from '../rules/former-rules.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { resolveRule } from '../rules/levels.js';
-import { fill, inLanguage } from '../support/text.js';
-import { openLintedFile, runningRulesOf } from './linted-file.js';
-import { once } from '../support/once.js';
+import type { Message, RuleDefinition } from '../rules/define-rule.ts';
+import { readDirectives, type Comment } from '../rules/directives.ts';
+import { formerRulesOf, movedFrom } from '../rules/former-rules.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { resolveRule } from '../rules/levels.ts';
+import { fill, inLanguage } from '../support/text.ts';
+import { openLintedFile, runningRulesOf } from './linted-file.ts';
+import { once } from '../support/once.ts';
 
 export const directivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
   readDirectives(text, ast.comments as Comment[], true),

@@ -1,8 +1,8 @@
 /** Runs a rule on the linted file, and passes its reports to ESLint. */
 import { basename } from 'node:path';
 import type { Rule } from 'eslint';
-import type { Model, OpenFile } from '../project/interfaces.js';
-import { OUTCOMES } from '../project/records/texts.js';
+import type { Model, OpenFile } from '../project/interfaces.ts';
+import { OUTCOMES } from '../project/records/texts.ts';
 import {
   hasExcludedCause,
   locateCause,
@@ -13,34 +13,34 @@ import {
   type Report,
   type RuleDefinition,
   type RuleOptions,
-} from '../rules/define-rule.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { resolveRule } from '../rules/levels.js';
-import { once } from '../support/once.js';
-import { fill, inLanguage, type Text, type Texts } from '../support/text.js';
-import { attempt, recoverFrom } from '../workspace/errors.js';
-import { adviseByHand, withRepair } from './advice.js';
-import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.js';
-import { isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.js';
-import { onlyReports, writesFixes } from './command-line.js';
-import { BREAKS_LOCK, examineFile, listBrokenLocks, type EnabledRules } from './dependent-locks.js';
-import { discardEslintCacheIfFixed } from './eslint-cache.js';
-import { allDirectivesOf, deferToFormerRule, directivesOf } from './former-rules.js';
+} from '../rules/define-rule.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { resolveRule } from '../rules/levels.ts';
+import { once } from '../support/once.ts';
+import { fill, inLanguage, type Text, type Texts } from '../support/text.ts';
+import { attempt, recoverFrom } from '../workspace/errors.ts';
+import { adviseByHand, withRepair } from './advice.ts';
+import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.ts';
+import { isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.ts';
+import { onlyReports, writesFixes } from './command-line.ts';
+import { BREAKS_LOCK, examineFile, listBrokenLocks, type EnabledRules } from './dependent-locks.ts';
+import { discardEslintCacheIfFixed } from './eslint-cache.ts';
+import { allDirectivesOf, deferToFormerRule, directivesOf } from './former-rules.ts';
 import {
   dropTreesWhenIdle,
   whenFixed,
   openLintedFile,
   runningRulesOf,
   type LintedFile,
-} from './linted-file.js';
-import { offerFix } from './offer.js';
-import { deferReports, rememberReport } from './reports.js';
-import { setRunningRules } from './running-rules.js';
-import { isLeftToOtherStep } from './steps.js';
-import { recallReports } from './stored-reports.js';
-import { SUPPRESSED_HELPER, SuppressedHelpers } from './suppressed-helpers.js';
-import { judgeFile } from './verdicts.js';
-import { QueryBudgetError } from '../semantic/budget.js';
+} from './linted-file.ts';
+import { offerFix } from './offer.ts';
+import { deferReports, rememberReport } from './reports.ts';
+import { setRunningRules } from './running-rules.ts';
+import { isLeftToOtherStep } from './steps.ts';
+import { recallReports } from './stored-reports.ts';
+import { SUPPRESSED_HELPER, SuppressedHelpers } from './suppressed-helpers.ts';
+import { judgeFile } from './verdicts.ts';
+import { QueryBudgetError } from '../semantic/budget.ts';
 
 /** Ends each message: what to do if `--fix` leaves the finding, or nothing. */
 export const ADVICE = '{{byHand}}';

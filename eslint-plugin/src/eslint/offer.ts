@@ -1,16 +1,16 @@
 /** Presents fixes to ESLint: a safe one for `--fix`, the others as suggestions. */
 import type { Rule } from 'eslint';
 import { hasTrait, isTokenDefect } from 'lockproof-engine';
-import type { Text } from '../support/text.js';
-import { planFix, planFixes, planWithRuntime, SUGGESTIONS, type FixRequest } from '../fixes/index.js';
-import { mayImportRuntime, supportsRuntime } from '../fixes/manifest.js';
-import type { Fix, Rewrite } from '../fixes/result.js';
-import { findParserError } from '../frontends/parse/javascript.js';
-import { respectDisableComments } from '../rules/disabled-code.js';
-import { adviseByHand, adviseOn } from './advice.js';
-import { ignoresFixes } from './command-line.js';
-import type { FileLock } from '../locks/index.js';
-import { lazy, once } from '../support/once.js';
+import type { Text } from '../support/text.ts';
+import { planFix, planFixes, planWithRuntime, SUGGESTIONS, type FixRequest } from '../fixes/index.ts';
+import { mayImportRuntime, supportsRuntime } from '../fixes/manifest.ts';
+import type { Fix, Rewrite } from '../fixes/result.ts';
+import { findParserError } from '../frontends/parse/javascript.ts';
+import { respectDisableComments } from '../rules/disabled-code.ts';
+import { adviseByHand, adviseOn } from './advice.ts';
+import { ignoresFixes } from './command-line.ts';
+import type { FileLock } from '../locks/index.ts';
+import { lazy, once } from '../support/once.ts';
 
 interface Offer {
   readonly fix?: Rule.ReportFixer;

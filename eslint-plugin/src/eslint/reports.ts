@@ -1,17 +1,17 @@
 /** Maps an ESLint message back to its lock, because messages cannot carry extra data. */
 import type { Linter, Rule } from 'eslint';
-import type { Report } from '../rules/define-rule.js';
-import { describeParts, partsOf } from '../fixes/apart.js';
-import { groupCommands } from '../locks/groups.js';
-import type { FileLock } from '../locks/index.js';
-import { outlineOf } from '../locks/outline.js';
-import { raceOf } from '../locks/race.js';
-import { once } from '../support/once.js';
-import type { OpenFile } from '../project/interfaces.js';
-import type { LockOutline, LockParts } from '../locks/outline-steps.js';
-import type { FileLocks } from '../locks/pairing.js';
-import type { LockRace } from '../locks/race-diagram.js';
-import { findLintedFile } from './linted-file.js';
+import type { Report } from '../rules/define-rule.ts';
+import { describeParts, partsOf } from '../fixes/apart.ts';
+import { groupCommands } from '../locks/groups.ts';
+import type { FileLock } from '../locks/index.ts';
+import { outlineOf } from '../locks/outline.ts';
+import { raceOf } from '../locks/race.ts';
+import { once } from '../support/once.ts';
+import type { OpenFile } from '../project/interfaces.ts';
+import type { LockOutline, LockParts } from '../locks/outline-steps.ts';
+import type { FileLocks } from '../locks/pairing.ts';
+import type { LockRace } from '../locks/race-diagram.ts';
+import { findLintedFile } from './linted-file.ts';
 
 type Message = Pick<Linter.LintMessage, 'ruleId' | 'line' | 'column'>;
 type ReportInFile = Report & { file: OpenFile };

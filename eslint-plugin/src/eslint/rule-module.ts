@@ -1,11 +1,11 @@
 /** Adapts a rule definition to ESLint. */
 import type { Rule } from 'eslint';
-import { SUGGESTIONS } from '../fixes/titles.js';
-import { optionsSchema } from '../rules/config-schema.js';
-import { collectOptions, type RuleDefinition } from '../rules/define-rule.js';
-import { pageOf } from '../support/page.js';
-import { localize } from '../support/text.js';
-import { ADVICE, createListeners, SHARED_MESSAGES } from './listeners.js';
+import { SUGGESTIONS } from '../fixes/titles.ts';
+import { optionsSchema } from '../rules/config-schema.ts';
+import { collectOptions, type RuleDefinition } from '../rules/define-rule.ts';
+import { pageOf } from '../support/page.ts';
+import { localize } from '../support/text.ts';
+import { ADVICE, createListeners, SHARED_MESSAGES } from './listeners.ts';
 
 export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
   const messages = Object.entries(rule.messages).map(([id, { en }]) => [id, en + ADVICE] as const);

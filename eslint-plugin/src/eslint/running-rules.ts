@@ -1,10 +1,10 @@
 /** Tells the analysis which rules ESLint runs, so that it leaves out the replays of the others. */
 import { isDeepStrictEqual } from 'node:util';
 import { markRead } from 'lockproof-engine/reads';
-import type { Model } from '../project/interfaces.js';
-import { defineQuery } from '../project/cache/queries.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { listUnreportedIds } from '../rules/unreported.js';
+import type { Model } from '../project/interfaces.ts';
+import { defineQuery } from '../project/cache/queries.ts';
+import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { listUnreportedIds } from '../rules/unreported.ts';
 
 const unreportedIn = new WeakMap<Model, ReadonlySet<string>>();
 

@@ -4,12 +4,12 @@
  */
 import type { Rule } from 'eslint';
 import { hasTrait, isTokenDefect } from 'lockproof-engine';
-import { isBetweenSteps } from '../fixes/javascript/token/tighten/marker.js';
-import { findFallbackUser } from '../project/helpers/fallback-users.js';
-import type { OpenFile } from '../project/interfaces.js';
-import type { Report } from '../rules/define-rule.js';
-import { fileOf } from '../semantic/sources.js';
-import { allDirectivesOf } from './former-rules.js';
+import { isBetweenSteps } from '../fixes/javascript/token/tighten/marker.ts';
+import { findFallbackUser } from '../project/helpers/fallback-users.ts';
+import type { OpenFile } from '../project/interfaces.ts';
+import type { Report } from '../rules/define-rule.ts';
+import { fileOf } from '../semantic/sources.ts';
+import { allDirectivesOf } from './former-rules.ts';
 
 const textsWithStep = new WeakSet<object>();
 

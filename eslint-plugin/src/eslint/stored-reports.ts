@@ -1,14 +1,14 @@
 /** Keeps the reports of unchanged files between ESLint processes. Unlike `eslint --cache`, it notices changes in other files. */
 import { isAbsolute } from 'node:path';
 import { markRead } from 'lockproof-engine/reads';
-import type { Model } from '../project/interfaces.js';
-import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.js';
-import { lazy } from '../support/once.js';
-import type { Node } from '../support/types.js';
-import { CacheFile, findCacheFolder } from '../workspace/cache-file.js';
-import type { Workspace } from '../workspace/workspace.js';
-import { isComponent } from '../frontends/parse/components.js';
-import { ignoresFixes } from './command-line.js';
+import type { Model } from '../project/interfaces.ts';
+import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.ts';
+import { lazy } from '../support/once.ts';
+import type { Node } from '../support/types.ts';
+import { CacheFile, findCacheFolder } from '../workspace/cache-file.ts';
+import type { Workspace } from '../workspace/workspace.ts';
+import { isComponent } from '../frontends/parse/components.ts';
+import { ignoresFixes } from './command-line.ts';
 
 interface Storage {
   readonly workspace: Workspace;

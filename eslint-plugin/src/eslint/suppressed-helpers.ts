@@ -4,18 +4,18 @@
  * run sees from these spare counts that the calls are recorded, and repeats the reports, of which ESLint shows only the new ones.
  * Suppressions of earlier releases have no spare counts, and go on covering every call.
  */
-import { patternOfKey } from '../project/records/uses.js';
-import { describeHelperCalls, listHelperCallers } from '../project/helpers/helper-callers.js';
-import { listLockImporters } from '../project/helpers/lock-importers.js';
-import type { Model } from '../project/interfaces.js';
-import type { HelperCall } from '../project/records/index.js';
-import type { Message } from '../rules/define-rule.js';
-import { distinct } from '../support/groups.js';
-import { overlaps } from '../support/spans.js';
-import type { Texts } from '../support/text.js';
-import { attemptOr } from '../workspace/errors.js';
-import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.js';
-import { findingsIn, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
+import { patternOfKey } from '../project/records/uses.ts';
+import { describeHelperCalls, listHelperCallers } from '../project/helpers/helper-callers.ts';
+import { listLockImporters } from '../project/helpers/lock-importers.ts';
+import type { Model } from '../project/interfaces.ts';
+import type { HelperCall } from '../project/records/index.ts';
+import type { Message } from '../rules/define-rule.ts';
+import { distinct } from '../support/groups.ts';
+import { overlaps } from '../support/spans.ts';
+import type { Texts } from '../support/text.ts';
+import { attemptOr } from '../workspace/errors.ts';
+import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.ts';
+import { findingsIn, type EnabledRules, type ExaminedFinding } from './dependent-locks.ts';
 
 /** Every rule has these messages under ESLint. */
 export const SUPPRESSED_HELPER: Texts<'callsSuppressedHelper' | 'hasSuppressedCallers'> = {

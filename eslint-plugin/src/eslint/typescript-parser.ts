@@ -1,9 +1,9 @@
 /** The parser of `configs.typescript`, with which ESLint reads TypeScript in a project that has no parser for it. */
 import { createRequire } from 'node:module';
 import type { Linter } from 'eslint';
-import { javascriptFrontend, parseFile } from '../frontends/parse/index.js';
-import { parseJavaScript } from '../frontends/parse/javascript.js';
-import { VERSION } from '../support/version.js';
+import { javascriptFrontend, parseFile } from '../frontends/parse/index.ts';
+import { parseJavaScript } from '../frontends/parse/javascript.ts';
+import { VERSION } from '../support/version.ts';
 
 type Parser = Extract<Linter.Parser, { parseForESLint: unknown }>;
 

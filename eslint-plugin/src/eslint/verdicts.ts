@@ -1,12 +1,12 @@
 /** The verdicts that `lockproof check` gives to the locks of the linted file. */
-import { layerRules } from '../api/rule-layers.js';
-import { summarizeFile } from '../api/summarize.js';
-import { joinLock, omitHelpers } from '../project/verdict/join.js';
-import { listLockImporters } from '../project/helpers/lock-importers.js';
-import type { Model } from '../project/interfaces.js';
-import type { FileSummary, Lock } from '../project/records/index.js';
-import type { Verdicts } from '../rules/define-rule.js';
-import { groupBy } from '../support/groups.js';
+import { layerRules } from '../api/rule-layers.ts';
+import { summarizeFile } from '../api/summarize.ts';
+import { joinLock, omitHelpers } from '../project/verdict/join.ts';
+import { listLockImporters } from '../project/helpers/lock-importers.ts';
+import type { Model } from '../project/interfaces.ts';
+import type { FileSummary, Lock } from '../project/records/index.ts';
+import type { Verdicts } from '../rules/define-rule.ts';
+import { groupBy } from '../support/groups.ts';
 
 export function judgeFile(model: Model, linted: string): Verdicts {
   const summaryOf = (path: string, asksCallers?: boolean): FileSummary => {

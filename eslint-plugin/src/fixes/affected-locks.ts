@@ -1,8 +1,8 @@
 import { keyNamesOf } from 'lockproof-engine';
-import { idOfLock } from '../project/verdict/fragments.js';
-import { listRacingRuns } from '../project/description/racing-runs.js';
-import { findFile } from '../semantic/sources.js';
-import type { FixRequest } from './request.js';
+import { idOfLock } from '../project/verdict/fragments.ts';
+import { listRacingRuns } from '../project/description/racing-runs.ts';
+import { findFile } from '../semantic/sources.ts';
+import type { FixRequest } from './request.ts';
 
 export interface AffectedLocks {
   readonly count: number;

@@ -1,16 +1,16 @@
 /** The edits that move a split lock to the runtime, for `plugin.partsBehind` and the deprecated `over-files` entry. */
-import { RUNTIME } from '../workspace/manifests.js';
-import type { LockCall, FileLock } from '../locks/index.js';
-import type { OpenFile } from '../project/interfaces.js';
-import type { LockParts } from '../locks/outline-steps.js';
-import { attempt } from '../workspace/errors.js';
-import { functionOf } from '../semantic/syntax/ast.js';
-import { isDropped } from '../semantic/flow/reply-uses.js';
-import { isTypeScript, textOf } from '../semantic/sources.js';
-import { isScript } from '../workspace/languages.js';
-import { ensureImport } from './javascript/import/index.js';
-import { identifyClient } from './javascript/command/client.js';
-import { ttlOf } from './javascript/command/operands.js';
+import { RUNTIME } from '../workspace/manifests.ts';
+import type { LockCall, FileLock } from '../locks/index.ts';
+import type { OpenFile } from '../project/interfaces.ts';
+import type { LockParts } from '../locks/outline-steps.ts';
+import { attempt } from '../workspace/errors.ts';
+import { functionOf } from '../semantic/syntax/ast.ts';
+import { isDropped } from '../semantic/flow/reply-uses.ts';
+import { isTypeScript, textOf } from '../semantic/sources.ts';
+import { isScript } from '../workspace/languages.ts';
+import { ensureImport } from './javascript/import/index.ts';
+import { identifyClient } from './javascript/command/client.ts';
+import { ttlOf } from './javascript/command/operands.ts';
 
 /** Null unless one function acquires the lock, others delete it unchecked, and it has no further uses. */
 export function partsOf(

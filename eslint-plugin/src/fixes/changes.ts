@@ -1,11 +1,11 @@
 /** What an unsafe fix changes, or leaves to a review. */
-import type { Text, Texts } from '../support/text.js';
-import { LUA_NOTES } from './javascript/command/lua-notes.js';
-import { COMMAND_CHANGES } from './javascript/command/match/texts.js';
-import { LONE_ACQUIRE_CHANGES } from './javascript/half/texts.js';
-import { RENEWAL_CHANGES } from './javascript/renewal/texts.js';
-import { TEST_CHANGES } from './javascript/tests/texts.js';
-import { PREMISE_DOUBTS } from './plan/doubts.js';
+import type { Text, Texts } from '../support/text.ts';
+import { LUA_NOTES } from './javascript/command/lua-notes.ts';
+import { COMMAND_CHANGES } from './javascript/command/match/texts.ts';
+import { LONE_ACQUIRE_CHANGES } from './javascript/half/texts.ts';
+import { RENEWAL_CHANGES } from './javascript/renewal/texts.ts';
+import { TEST_CHANGES } from './javascript/tests/texts.ts';
+import { PREMISE_DOUBTS } from './plan/doubts.ts';
 
 export const CHANGES = {
   ...PREMISE_DOUBTS,

@@ -1,10 +1,10 @@
 /** Keeps a fixed file as the project's own Prettier or Biome formats it. That runs the project's code, so the caller must trust it. */
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
-import { attempt } from '../workspace/errors.js';
-import { foldersAbove, join, namesIn, realPath } from '../workspace/files.js';
-import { isObject, jsonAt } from '../workspace/json.js';
-import type { Edit, FileChange } from './result.js';
+import { attempt } from '../workspace/errors.ts';
+import { foldersAbove, join, namesIn, realPath } from '../workspace/files.ts';
+import { isObject, jsonAt } from '../workspace/json.ts';
+import type { Edit, FileChange } from './result.ts';
 
 interface Options {
   readonly filepath?: string;

@@ -1,12 +1,12 @@
 /** What the package around a file allows a fix to do. */
-import type { SourceFile } from '../semantic/sources.js';
-import { majorOfNode, MIN_NODE_MAJOR } from '../support/node-version.js';
-import { join, realPath } from '../workspace/files.js';
-import { isObject, type JsonFile } from '../workspace/json.js';
-import { manifestsAbove, RUNTIME } from '../workspace/manifests.js';
-import { dependsOn } from '../workspace/packages.js';
-import { matching } from '../workspace/text-facts.js';
-import { isRuntimeOffered } from './runtime-offer.js';
+import type { SourceFile } from '../semantic/sources.ts';
+import { majorOfNode, MIN_NODE_MAJOR } from '../support/node-version.ts';
+import { join, realPath } from '../workspace/files.ts';
+import { isObject, type JsonFile } from '../workspace/json.ts';
+import { manifestsAbove, RUNTIME } from '../workspace/manifests.ts';
+import { dependsOn } from '../workspace/packages.ts';
+import { matching } from '../workspace/text-facts.ts';
+import { isRuntimeOffered } from './runtime-offer.ts';
 
 export const supportsRuntime = (file: SourceFile): boolean => oldestNodeMajor(file) >= MIN_NODE_MAJOR;
 

@@ -1,14 +1,14 @@
 /** The race of a finding, replayed on the fixed code. */
 import { listFaultyCommands, type Finding } from 'lockproof-engine';
-import type { FileLock } from '../locks/index.js';
-import { stepsOfTrace } from '../locks/race-steps.js';
-import { raceOf } from '../locks/race.js';
-import type { RaceStep } from '../locks/race-diagram.js';
-import type { Span } from '../support/types.js';
-import { verifiersFor } from './plan/assess.js';
-import { chooseFix } from './plan/index.js';
-import { rangeInFixedText } from './plan/verify.js';
-import type { FixRequest } from './request.js';
+import type { FileLock } from '../locks/index.ts';
+import { stepsOfTrace } from '../locks/race-steps.ts';
+import { raceOf } from '../locks/race.ts';
+import type { RaceStep } from '../locks/race-diagram.ts';
+import type { Span } from '../support/types.ts';
+import { verifiersFor } from './plan/assess.ts';
+import { chooseFix } from './plan/index.ts';
+import { rangeInFixedText } from './plan/verify.ts';
+import type { FixRequest } from './request.ts';
 
 /**
  * Null without a fix, for a race in which no lease expires, and if A still harms B's lock.

@@ -1,7 +1,7 @@
 /** The reasons for declining a fix. */
-import type { Texts } from '../support/text.js';
-import { COMMAND_REASONS } from './javascript/command/match/texts.js';
-import { RENEWAL_REASONS } from './javascript/renewal/texts.js';
+import type { Texts } from '../support/text.ts';
+import { COMMAND_REASONS } from './javascript/command/match/texts.ts';
+import { RENEWAL_REASONS } from './javascript/renewal/texts.ts';
 
 /** Each is read after "because". */
 export const REASONS = {

@@ -1,9 +1,9 @@
 import type { Finding } from 'lockproof-engine';
-import type { FileLock } from '../locks/index.js';
-import type { OpenFile } from '../project/interfaces.js';
-import type { Node, Span } from '../support/types.js';
-import type { Language } from '../frontends/traits.js';
-import type { Candidate } from './plan/draft.js';
+import type { FileLock } from '../locks/index.ts';
+import type { OpenFile } from '../project/interfaces.ts';
+import type { Node, Span } from '../support/types.ts';
+import type { Language } from '../frontends/traits.ts';
+import type { Candidate } from './plan/draft.ts';
 
 /** A rule's report, as far as a fix depends on it. */
 export interface FixRequest {

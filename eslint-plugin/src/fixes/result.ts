@@ -1,8 +1,8 @@
 /** The result of planning a fix. It is plain data, so it can be sent between threads. */
-import type { Text } from '../support/text.js';
-import type { Range, Span } from '../support/types.js';
-import type { Reason } from './reasons.js';
-import type { Title } from './titles.js';
+import type { Text } from '../support/text.ts';
+import type { Range, Span } from '../support/types.ts';
+import type { Reason } from './reasons.ts';
+import type { Title } from './titles.ts';
 
 export interface Edit {
   readonly range: Range;

@@ -1,6 +1,6 @@
 /** Lowers typed catch clauses to the single `catch` of ESTree. */
-import type { Node } from '../support/types.js';
-import type { Span, Tree } from './tree.js';
+import type { Node } from '../support/types.ts';
+import type { Span, Tree } from './tree.ts';
 
 export interface CatchClause {
   readonly at: Span;

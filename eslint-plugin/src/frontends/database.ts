@@ -1,6 +1,6 @@
 /** Lowers declarative database transactions to the manual form that the engine models. */
-import type { Node } from '../support/types.js';
-import type { Span, Tree } from './tree.js';
+import type { Node } from '../support/types.ts';
+import type { Span, Tree } from './tree.ts';
 
 interface TransactionOptions {
   /** It commits on its own, even inside another transaction. */

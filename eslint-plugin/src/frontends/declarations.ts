@@ -1,6 +1,6 @@
 /** Builds the imports, exports and classes that all frontends lower their declarations to. */
-import type { Node } from '../support/types.js';
-import { spanOf, type Span, type Tree } from './tree.js';
+import type { Node } from '../support/types.ts';
+import { spanOf, type Span, type Tree } from './tree.ts';
 
 interface Import {
   readonly source: string;

@@ -1,5 +1,5 @@
 /** Access to the other source files of a project. */
-import { basename, changedAt, foldersAbove, join, namesIn, readText } from '../workspace/files.js';
+import { basename, changedAt, foldersAbove, join, namesIn, readText } from '../workspace/files.ts';
 import type { Node as Syntax } from 'web-tree-sitter';
 
 /** The project model supplies an implementation that caches and prefers unsaved editor buffers. */

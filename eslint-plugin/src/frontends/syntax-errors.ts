@@ -1,6 +1,6 @@
 /** tree-sitter recovers from syntax errors, but an analysis of the recovered tree could pass a broken lock as clean. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { STRING } from './respell.js';
+import { STRING } from './respell.ts';
 
 /** The fields that ESLint expects in a parser's error. Rows would be wrong where a respelling has joined lines. */
 function locate({ startIndex }: Syntax, text: string): { lineNumber: number; column: number } {

@@ -1,7 +1,7 @@
 /** Helpers for tree-sitter syntax trees. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../support/types.js';
-import type { Tree } from './tree.js';
+import type { Node } from '../support/types.ts';
+import type { Tree } from './tree.ts';
 
 /** A node of tree-sitter. A `Node` is one of the ESTree that it is lowered to. */
 export type { Syntax };

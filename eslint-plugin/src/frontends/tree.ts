@@ -1,7 +1,7 @@
 /** Builds the ESTree that the engine executes. Each node keeps its position in the original source. */
-import { getOrInsert } from '../support/groups.js';
-import type { Node } from '../support/types.js';
-import { LineMap } from './parse/lines.js';
+import { getOrInsert } from '../support/groups.ts';
+import type { Node } from '../support/types.ts';
+import { LineMap } from './parse/lines.ts';
 
 /** A source range in UTF-16 code units. */
 export interface Span {

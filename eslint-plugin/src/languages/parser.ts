@@ -2,19 +2,19 @@
 import type { Linter } from 'eslint';
 import type { Finding } from 'lockproof-engine';
 import { Language as Grammar, Parser, type Node as Syntax, type Tree as SyntaxTree } from 'web-tree-sitter';
-import type { Node } from '../support/types.js';
-import { mayContainLock } from '../workspace/prefilter.js';
-import { readOwn } from '../workspace/files.js';
-import { isTestFile } from '../workspace/settings.js';
-import { DISK, type Files, type SourceContext } from '../frontends/files.js';
-import type { Respelling } from '../frontends/respell.js';
-import { assertParsed } from '../frontends/syntax-errors.js';
-import type { Dialect, Source } from '../fixes/tree-sitter/dialect.js';
-import { listCandidates } from '../fixes/tree-sitter/emitter.js';
-import { COMMENTS, field } from '../frontends/syntax.js';
-import type { Traits } from '../frontends/traits.js';
-import { createTree, type Tree } from '../frontends/tree.js';
-import type { FixingLanguage } from '../fixes/request.js';
+import type { Node } from '../support/types.ts';
+import { mayContainLock } from '../workspace/prefilter.ts';
+import { readOwn } from '../workspace/files.ts';
+import { isTestFile } from '../workspace/settings.ts';
+import { DISK, type Files, type SourceContext } from '../frontends/files.ts';
+import type { Respelling } from '../frontends/respell.ts';
+import { assertParsed } from '../frontends/syntax-errors.ts';
+import type { Dialect, Source } from '../fixes/tree-sitter/dialect.ts';
+import { listCandidates } from '../fixes/tree-sitter/emitter.ts';
+import { COMMENTS, field } from '../frontends/syntax.ts';
+import type { Traits } from '../frontends/traits.ts';
+import { createTree, type Tree } from '../frontends/tree.ts';
+import type { FixingLanguage } from '../fixes/request.ts';
 
 interface Options {
   readonly filePath?: string;

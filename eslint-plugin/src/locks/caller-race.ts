@@ -1,11 +1,11 @@
 /** The race that a helper's defect causes for one caller, with that caller's key, TTL and lines. */
 import { contains } from 'lockproof-engine/syntax';
-import type { Node, Range } from '../support/types.js';
-import type { Locks } from './index.js';
-import type { LockOutline } from './outline-steps.js';
-import { outlineOf } from './outline.js';
-import type { LockRace } from './race-diagram.js';
-import { raceOf } from './race.js';
+import type { Node, Range } from '../support/types.ts';
+import type { Locks } from './index.ts';
+import type { LockOutline } from './outline-steps.ts';
+import { outlineOf } from './outline.ts';
+import type { LockRace } from './race-diagram.ts';
+import { raceOf } from './race.ts';
 
 export interface CallerRace {
   readonly race: LockRace;

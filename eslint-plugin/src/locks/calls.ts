@@ -9,15 +9,15 @@ import {
   type KeyNames,
 } from 'lockproof-engine';
 import { isClientName } from 'lockproof-engine/vocabulary';
-import { once } from '../support/once.js';
-import { calledOn, propertyValue, unwrap } from '../semantic/syntax/ast.js';
+import { once } from '../support/once.ts';
+import { calledOn, propertyValue, unwrap } from '../semantic/syntax/ast.ts';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { libraryOf } from '../semantic/redis/clients.js';
-import type { RedisCommand } from '../semantic/redis/commands.js';
-import type { FileFacts } from '../semantic/redis/file.js';
+import { libraryOf } from '../semantic/redis/clients.ts';
+import type { RedisCommand } from '../semantic/redis/commands.ts';
+import type { FileFacts } from '../semantic/redis/file.ts';
 import { libraryOfPackage, type ClientLibrary } from 'lockproof-engine/clients';
-import type { CallExpression, Node } from '../support/types.js';
-import { importsReach, textOf } from '../semantic/sources.js';
+import type { CallExpression, Node } from '../support/types.ts';
+import { importsReach, textOf } from '../semantic/sources.ts';
 
 /** One call that acts on a lock. */
 export interface LockCall extends KeyNames {

@@ -8,22 +8,22 @@ import {
   libraryOfSpelling,
 } from 'lockproof-engine/clients';
 import { defineScan } from 'lockproof-engine/scans';
-import type { Text } from '../support/text.js';
-import type { NewExpression, Node, Variable, Program } from '../support/types.js';
-import { installedMajor } from '../workspace/packages.js';
-import { annotationOf } from '../semantic/types/type-annotations.js';
-import { calleeName, unwrap } from '../semantic/syntax/ast.js';
-import { findCarrier } from '../semantic/redis/carriers.js';
-import { isConnectedByCall, libraryOf } from '../semantic/redis/clients.js';
-import { startsWithCount, type RedisCommand } from '../semantic/redis/commands.js';
-import type { FileFacts } from '../semantic/redis/file.js';
-import { importOf, resolve } from '../semantic/resolution/values.js';
-import type { Locks } from './index.js';
-import { asParameter } from '../semantic/syntax/functions.js';
-import { listProperties } from '../semantic/syntax/inputs.js';
-import { FILE } from '../semantic/reach.js';
-import { hasType } from '../semantic/types/infer.js';
-import { fileOf, importsReach } from '../semantic/sources.js';
+import type { Text } from '../support/text.ts';
+import type { NewExpression, Node, Variable, Program } from '../support/types.ts';
+import { installedMajor } from '../workspace/packages.ts';
+import { annotationOf } from '../semantic/types/type-annotations.ts';
+import { calleeName, unwrap } from '../semantic/syntax/ast.ts';
+import { findCarrier } from '../semantic/redis/carriers.ts';
+import { isConnectedByCall, libraryOf } from '../semantic/redis/clients.ts';
+import { startsWithCount, type RedisCommand } from '../semantic/redis/commands.ts';
+import type { FileFacts } from '../semantic/redis/file.ts';
+import { importOf, resolve } from '../semantic/resolution/values.ts';
+import type { Locks } from './index.ts';
+import { asParameter } from '../semantic/syntax/functions.ts';
+import { listProperties } from '../semantic/syntax/inputs.ts';
+import { FILE } from '../semantic/reach.ts';
+import { hasType } from '../semantic/types/infer.ts';
+import { fileOf, importsReach } from '../semantic/sources.ts';
 
 /** `del(a, b)` of node-redis 4 and later: only `a` is deleted, silently. Null where that is not sure. */
 export function forgottenKeys(command: RedisCommand): { library: string; first: Node } | null {

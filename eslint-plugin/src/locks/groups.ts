@@ -6,9 +6,9 @@ import {
   isHold,
   tokenOf,
 } from 'lockproof-engine';
-import type { CommandGroup, GroupedCommand } from './pairing.js';
-import type { Range } from '../support/types.js';
-import type { FileLock, LockCall, Locks } from './index.js';
+import type { CommandGroup, GroupedCommand } from './pairing.ts';
+import type { Range } from '../support/types.ts';
+import type { FileLock, LockCall, Locks } from './index.ts';
 
 type Life = Pick<FileLock, 'isKept' | 'lifetime' | 'ttl'>;
 

@@ -1,7 +1,7 @@
 /** How the requests that acquire a key in one file give it up, as plain data. */
 import { keyNamesOf, type Command, type KeyState, type Trace } from 'lockproof-engine';
-import { findFile } from '../semantic/sources.js';
-import type { Locks } from './index.js';
+import { findFile } from '../semantic/sources.ts';
+import type { Locks } from './index.ts';
 
 /** One acquire on one path. */
 export interface Hold {

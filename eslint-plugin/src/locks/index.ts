@@ -21,14 +21,14 @@ import {
   type TimeToLive,
   type Trace,
 } from 'lockproof-engine';
-import { addTo, groupBy } from '../support/groups.js';
+import { addTo, groupBy } from '../support/groups.ts';
 import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { contains } from 'lockproof-engine/syntax';
-import type { FileFacts } from '../semantic/redis/file.js';
-import type { Node } from '../support/types.js';
-import { CallDescriber, type LockCall } from './calls.js';
-import { withOmittedTokens } from './omitted-token.js';
-import { describeToken, type LockToken } from './token.js';
+import type { FileFacts } from '../semantic/redis/file.ts';
+import type { Node } from '../support/types.ts';
+import { CallDescriber, type LockCall } from './calls.ts';
+import { withOmittedTokens } from './omitted-token.ts';
+import { describeToken, type LockToken } from './token.ts';
 
 export type { LockCall };
 

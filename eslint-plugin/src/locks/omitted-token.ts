@@ -7,11 +7,11 @@ import {
   type Sighting,
 } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { Input } from '../semantic/syntax/inputs.js';
-import { findForwardedInput, findOptionalToken } from '../semantic/redis/optional-token.js';
-import { findFile } from '../semantic/sources.js';
-import { distinct } from '../support/groups.js';
-import type { Node } from '../support/types.js';
+import type { Input } from '../semantic/syntax/inputs.ts';
+import { findForwardedInput, findOptionalToken } from '../semantic/redis/optional-token.ts';
+import { findFile } from '../semantic/sources.ts';
+import { distinct } from '../support/groups.ts';
+import type { Node } from '../support/types.ts';
 
 type Activation = Command['activation'];
 

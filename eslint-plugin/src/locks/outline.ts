@@ -1,8 +1,8 @@
 /** From a lock to plain data that others can draw. */
 import { contains } from 'lockproof-engine/syntax';
-import type { LockOutline, LockStep } from './outline-steps.js';
-import type { Node } from '../support/types.js';
-import type { LockCall, FileLock } from './index.js';
+import type { LockOutline, LockStep } from './outline-steps.ts';
+import type { Node } from '../support/types.ts';
+import type { LockCall, FileLock } from './index.ts';
 
 export function outlineOf(lock: FileLock): LockOutline {
   const { acquire, releases, renewals, reads, ttl } = lock;

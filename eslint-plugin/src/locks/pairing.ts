@@ -1,7 +1,7 @@
 /** Pairs an acquire in one file with a release of the same key in another. */
 import type { Lifetime } from 'lockproof-engine/lifetimes';
 import { hasLockWord, isAcquireName, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
-import type { Partners } from '../workspace/settings.js';
+import type { Partners } from '../workspace/settings.ts';
 
 type Offsets = readonly [start: number, end: number];
 

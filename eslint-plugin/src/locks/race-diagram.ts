@@ -1,6 +1,6 @@
 /** The interleaving of two requests that shows a finding's harm, as plain data for hovers and diagrams. */
 
-import type { Text } from '../support/text.js';
+import type { Text } from '../support/text.ts';
 
 export interface LockRace {
   /** The key as the user wrote it. */

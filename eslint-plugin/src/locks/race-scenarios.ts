@@ -3,12 +3,12 @@
  * running it at a given moment of that trace, and are left out if that fails. What would follow is a cost, not a step.
  */
 import { callStack, type DefectDetails } from 'lockproof-engine';
-import { findRelease } from './holds.js';
-import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
-import { locateStep, RELEASES, rivalDeeds, type RaceRun } from './race-steps.js';
-import { findFile } from '../semantic/sources.js';
-import type { Text } from '../support/text.js';
-import type { Node } from '../support/types.js';
+import { findRelease } from './holds.ts';
+import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.ts';
+import { locateStep, RELEASES, rivalDeeds, type RaceRun } from './race-steps.ts';
+import { findFile } from '../semantic/sources.ts';
+import type { Text } from '../support/text.ts';
+import type { Node } from '../support/types.ts';
 
 interface RaceSites extends Partial<Pick<DefectDetails, 'counterpart'>> {
   /** The reported node. */

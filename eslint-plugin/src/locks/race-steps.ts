@@ -1,8 +1,8 @@
 /** Reads the steps of a race from traces. */
 import { localSite, runSecondRequest, type Command, type KeyState, type Trace } from 'lockproof-engine';
-import type { RaceDeed, RaceStep } from './race-diagram.js';
-import type { Node } from '../support/types.js';
-import { placeOf } from '../semantic/syntax/place.js';
+import type { RaceDeed, RaceStep } from './race-diagram.ts';
+import type { Node } from '../support/types.ts';
+import { placeOf } from '../semantic/syntax/place.ts';
 
 export const locateStep = (site: Node | null): Pick<RaceStep, 'within' | 'range' | 'redis'> => ({
   within: site ? (placeOf(site).names[0] ?? null) : null,

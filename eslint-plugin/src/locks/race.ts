@@ -9,14 +9,14 @@ import {
   type Finding,
   type TOKEN_DEFECTS,
 } from 'lockproof-engine';
-import { findFile } from '../semantic/sources.js';
-import { findRelease } from './holds.js';
-import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
+import { findFile } from '../semantic/sources.ts';
+import { findRelease } from './holds.ts';
+import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.ts';
 
-import type { Node } from '../support/types.js';
-import type { FileLock } from './index.js';
-import { outlineOf } from './outline.js';
-import { hasScenario, scenarioRace, type ScenarioName } from './race-scenarios.js';
+import type { Node } from '../support/types.ts';
+import type { FileLock } from './index.ts';
+import { outlineOf } from './outline.ts';
+import { hasScenario, scenarioRace, type ScenarioName } from './race-scenarios.ts';
 import {
   commandStep,
   describeExchange,
@@ -25,7 +25,7 @@ import {
   rivalDeeds,
   siteOf,
   stepsOfTrace,
-} from './race-steps.js';
+} from './race-steps.ts';
 
 /** The defects whose race is neither a scenario nor that of two equal tokens. */
 type TracedDefect = Exclude<Defect, ScenarioName | 'wrongUnit' | (typeof TOKEN_DEFECTS)[number]>;

@@ -2,15 +2,15 @@
 import { localSite, type Command } from 'lockproof-engine';
 import { isForcedName, hasLockWord } from 'lockproof-engine/vocabulary';
 import { findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
-import { LineMap, type Location } from '../frontends/parse/lines.js';
-import { distinct } from '../support/groups.js';
-import type { RedisCommand } from '../semantic/redis/commands.js';
-import type { FileFacts } from '../semantic/redis/file.js';
-import { placeOf } from '../semantic/syntax/place.js';
-import type { ScriptSource } from '../semantic/redis/scripts.js';
-import { resolve } from '../semantic/resolution/values.js';
-import type { Node, Range, SourceCode } from '../support/types.js';
-import type { FileLock, Locks } from './index.js';
+import { LineMap, type Location } from '../frontends/parse/lines.ts';
+import { distinct } from '../support/groups.ts';
+import type { RedisCommand } from '../semantic/redis/commands.ts';
+import type { FileFacts } from '../semantic/redis/file.ts';
+import { placeOf } from '../semantic/syntax/place.ts';
+import type { ScriptSource } from '../semantic/redis/scripts.ts';
+import { resolve } from '../semantic/resolution/values.ts';
+import type { Node, Range, SourceCode } from '../support/types.ts';
+import type { FileLock, Locks } from './index.ts';
 
 interface ScriptUse extends Pick<RedisCommand, 'call' | 'keys'> {
   readonly script: ScriptSource;

@@ -7,13 +7,13 @@
  */
 import { listCallsWithOutcome } from 'lockproof-engine';
 import { isFunction, isOfType } from 'lockproof-engine/syntax';
-import { isLogCall } from '../semantic/effects/logging.js';
-import { holderOf, otherOperand } from '../semantic/flow/reply-uses.js';
-import { calleeName, isCallOf, unwrap, wrapped } from '../semantic/syntax/ast.js';
-import { chainedCall, resultsOf } from '../semantic/syntax/functions.js';
-import { bindingOf, declaratorOf, readsOf, writesOf } from '../semantic/syntax/variables.js';
-import type { Node } from '../support/types.js';
-import type { FileLock } from './index.js';
+import { isLogCall } from '../semantic/effects/logging.ts';
+import { holderOf, otherOperand } from '../semantic/flow/reply-uses.ts';
+import { calleeName, isCallOf, unwrap, wrapped } from '../semantic/syntax/ast.ts';
+import { chainedCall, resultsOf } from '../semantic/syntax/functions.ts';
+import { bindingOf, declaratorOf, readsOf, writesOf } from '../semantic/syntax/variables.ts';
+import type { Node } from '../support/types.ts';
+import type { FileLock } from './index.ts';
 
 /** The calls, in any file, that yield the result of this lock's release: the release itself, and helpers that return it. */
 export const listReleasesWithOutcome = ({ commands }: FileLock): Node[] =>

@@ -15,19 +15,19 @@ import {
   type Spelling,
 } from 'lockproof-engine/clients';
 import { isFunction } from 'lockproof-engine/syntax';
-import type { Node } from '../support/types.js';
-import { calledOn, calleeName } from '../semantic/syntax/ast.js';
-import { PROJECT } from '../semantic/reach.js';
+import type { Node } from '../support/types.ts';
+import { calledOn, calleeName } from '../semantic/syntax/ast.ts';
+import { PROJECT } from '../semantic/reach.ts';
 import {
   carrierNamed,
   libraryOfCarrier,
   listInstalledCarriers,
   listInstalledLibraries,
-} from '../semantic/redis/carriers.js';
-import { libraryOf } from '../semantic/redis/clients.js';
-import { valuesOf } from '../semantic/resolution/definitions.js';
-import { findFile, importsReach } from '../semantic/sources.js';
-import { nodeRedisMajor } from './dialects.js';
+} from '../semantic/redis/carriers.ts';
+import { libraryOf } from '../semantic/redis/clients.ts';
+import { valuesOf } from '../semantic/resolution/definitions.ts';
+import { findFile, importsReach } from '../semantic/sources.ts';
+import { nodeRedisMajor } from './dialects.ts';
 
 type Argument = Command['written'][number];
 

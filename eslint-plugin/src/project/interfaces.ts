@@ -1,15 +1,15 @@
 /** What can be asked of a project and of a file. `model.ts` and `open-file.ts` build both from the folders of this layer. */
 import type { Helper, Host, SourceFile as Module, Trace } from 'lockproof-engine';
 import type { Read } from 'lockproof-engine/reads';
-import type { Language } from '../frontends/traits.js';
-import type { FileLock, Locks } from '../locks/index.js';
-import type { SourceFile } from '../semantic/sources.js';
-import type { Program } from '../support/types.js';
-import type { Results } from '../workspace/results.js';
-import type { LockproofSettings } from '../workspace/settings.js';
-import type { TextFilter } from '../workspace/source-index.js';
-import type { Workspace } from '../workspace/workspace.js';
-import type { LockFragment } from './records/index.js';
+import type { Language } from '../frontends/traits.ts';
+import type { FileLock, Locks } from '../locks/index.ts';
+import type { SourceFile } from '../semantic/sources.ts';
+import type { Program } from '../support/types.ts';
+import type { Results } from '../workspace/results.ts';
+import type { LockproofSettings } from '../workspace/settings.ts';
+import type { TextFilter } from '../workspace/source-index.ts';
+import type { Workspace } from '../workspace/workspace.ts';
+import type { LockFragment } from './records/index.ts';
 
 export interface Model {
   readonly id: string;

@@ -1,32 +1,32 @@
 /** Opens a file for analysis. Everything is computed on first use and shared by all rules and fixes. */
 import type { Host } from 'lockproof-engine';
 import { markRead, track, type Read } from 'lockproof-engine/reads';
-import { findLocks, type Locks } from '../locks/index.js';
-import { lazy } from '../support/once.js';
-import { findAnnotation } from '../semantic/syntax/annotations.js';
-import { namesOwnModule } from '../workspace/resolver.js';
-import { listFilesNaming } from './helpers/naming-files.js';
-import { findConfirmedByCallers } from './verdict/callers.js';
-import { withoutUnusedFallbacks } from './helpers/fallback-users.js';
-import { withoutGeneralWrappers } from './helpers/general-wrappers.js';
-import { isWorthExecuting } from './host/import-relevance.js';
-import { crossCheck } from './verdict/cross-check.js';
-import { describeLock } from './verdict/fragments.js';
-import { withHelperDefects } from './verdict/helper-defects.js';
-import { findUncheckedInSections } from './verdict/unchecked-releases.js';
-import { majorsFor } from '../workspace/packages.js';
-import type { Model, OpenFile } from './interfaces.js';
-import { findKeyBuilder } from './host/key-builders.js';
-import { findCrossFileFacts, findDataKeys } from './host/partners.js';
-import { findReleasesByCallers } from './helpers/handovers.js';
-import { helpersReceivedBy } from './helpers/providers.js';
-import { createReceiverHost } from './host/receivers.js';
-import { findSeparatedByCallers } from './helpers/token-callers.js';
-import { countRun } from './cache/work.js';
-import { findFile, type SourceFile } from '../semantic/sources.js';
-import { isExported, listResolvedReferences, usageOf } from './helpers/uses.js';
-import { createScriptFiles } from './host/script-files.js';
-import { maySupply } from './cache/source-file.js';
+import { findLocks, type Locks } from '../locks/index.ts';
+import { lazy } from '../support/once.ts';
+import { findAnnotation } from '../semantic/syntax/annotations.ts';
+import { namesOwnModule } from '../workspace/resolver.ts';
+import { listFilesNaming } from './helpers/naming-files.ts';
+import { findConfirmedByCallers } from './verdict/callers.ts';
+import { withoutUnusedFallbacks } from './helpers/fallback-users.ts';
+import { withoutGeneralWrappers } from './helpers/general-wrappers.ts';
+import { isWorthExecuting } from './host/import-relevance.ts';
+import { crossCheck } from './verdict/cross-check.ts';
+import { describeLock } from './verdict/fragments.ts';
+import { withHelperDefects } from './verdict/helper-defects.ts';
+import { findUncheckedInSections } from './verdict/unchecked-releases.ts';
+import { majorsFor } from '../workspace/packages.ts';
+import type { Model, OpenFile } from './interfaces.ts';
+import { findKeyBuilder } from './host/key-builders.ts';
+import { findCrossFileFacts, findDataKeys } from './host/partners.ts';
+import { findReleasesByCallers } from './helpers/handovers.ts';
+import { helpersReceivedBy } from './helpers/providers.ts';
+import { createReceiverHost } from './host/receivers.ts';
+import { findSeparatedByCallers } from './helpers/token-callers.ts';
+import { countRun } from './cache/work.ts';
+import { findFile, type SourceFile } from '../semantic/sources.ts';
+import { isExported, listResolvedReferences, usageOf } from './helpers/uses.ts';
+import { createScriptFiles } from './host/script-files.ts';
+import { maySupply } from './cache/source-file.ts';
 
 /** @param reads collects the inputs that the analysis depends on */
 export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read>): OpenFile {

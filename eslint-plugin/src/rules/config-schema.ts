@@ -1,10 +1,10 @@
 /** The JSON schema of `lockproof.config.json`. The build writes it to `dist/config.schema.json`. */
-import { collectOptions, type RuleDefinition } from './define-rule.js';
-import { PRESETS } from '../workspace/settings.js';
-import { RULE_DEFINITIONS } from './index.js';
-import type { Text } from '../support/text.js';
-import { validate, type Schema } from '../workspace/validate.js';
-import { RULE_PREFIX } from './prefix.js';
+import { collectOptions, type RuleDefinition } from './define-rule.ts';
+import { PRESETS } from '../workspace/settings.ts';
+import { RULE_DEFINITIONS } from './index.ts';
+import type { Text } from '../support/text.ts';
+import { validate, type Schema } from '../workspace/validate.ts';
+import { RULE_PREFIX } from './prefix.ts';
 
 const object = (properties: Readonly<Record<string, Schema>>): Schema => ({
   type: 'object',

@@ -1,22 +1,22 @@
 /** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
 import type { Defect, Finding } from 'lockproof-engine';
-import { luaLanguage } from '../frontends/lua/language.js';
-import type { FileLock, Locks } from '../locks/index.js';
-import { locate, sourceOf } from '../semantic/sources.js';
-import { once } from '../support/once.js';
-import { readDirectives } from './directives.js';
-import { describeKey, describeUnnamedKey } from './messages.js';
-import { modelOf } from '../project/cache/source-file.js';
-import type { Model, OpenFile } from '../project/interfaces.js';
-import type { FileSummary, Location, Lock } from '../project/records/index.js';
-import { repeatsHelper } from '../project/verdict/one-cause.js';
-import type { LockRace } from '../locks/race-diagram.js';
-import type { Text, TextData, Texts } from '../support/text.js';
-import type { Node, Range, SourceCode, Span } from '../support/types.js';
-import type { Preset } from '../workspace/settings.js';
-import { directivesIn } from '../frontends/parse/observed.js';
-import { resolveRule, type RuleOptions } from './levels.js';
-import { listProblems, type DefectProblem } from './problems.js';
+import { luaLanguage } from '../frontends/lua/language.ts';
+import type { FileLock, Locks } from '../locks/index.ts';
+import { locate, sourceOf } from '../semantic/sources.ts';
+import { once } from '../support/once.ts';
+import { readDirectives } from './directives.ts';
+import { describeKey, describeUnnamedKey } from './messages.ts';
+import { modelOf } from '../project/cache/source-file.ts';
+import type { Model, OpenFile } from '../project/interfaces.ts';
+import type { FileSummary, Location, Lock } from '../project/records/index.ts';
+import { repeatsHelper } from '../project/verdict/one-cause.ts';
+import type { LockRace } from '../locks/race-diagram.ts';
+import type { Text, TextData, Texts } from '../support/text.ts';
+import type { Node, Range, SourceCode, Span } from '../support/types.ts';
+import type { Preset } from '../workspace/settings.ts';
+import { directivesIn } from '../frontends/parse/observed.ts';
+import { resolveRule, type RuleOptions } from './levels.ts';
+import { listProblems, type DefectProblem } from './problems.ts';
 
 export type { RuleOptions };
 

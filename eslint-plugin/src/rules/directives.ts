@@ -1,11 +1,11 @@
 /** Comments that disable or configure rules: Lockproof's own, and ESLint's for the views that run without ESLint. */
 import pluginKit from '../frontends/lua/plugin-kit.cjs';
-import type { Message } from './define-rule.js';
-import { formerRulesOf, movedFrom } from './former-rules.js';
-import type { Range } from '../support/types.js';
-import type { RuleEntries } from '../workspace/config.js';
-import { LineMap } from '../frontends/parse/lines.js';
-import { RULE_PREFIX } from './prefix.js';
+import type { Message } from './define-rule.ts';
+import { formerRulesOf, movedFrom } from './former-rules.ts';
+import type { Range } from '../support/types.ts';
+import type { RuleEntries } from '../workspace/config.ts';
+import { LineMap } from '../frontends/parse/lines.ts';
+import { RULE_PREFIX } from './prefix.ts';
 
 export interface Comment {
   readonly type: string;

@@ -1,12 +1,12 @@
 /** One fix serves all findings of a lock, so it can rewrite a command whose own finding the user has disabled. */
-import { runRule } from './define-rule.js';
-import type { Fix, Rewrite } from '../fixes/result.js';
-import { once } from '../support/once.js';
-import type { OpenFile } from '../project/interfaces.js';
-import { RULE_DEFINITIONS } from './index.js';
-import type { Text } from '../support/text.js';
-import type { Range } from '../support/types.js';
-import { readDirectives } from './directives.js';
+import { runRule } from './define-rule.ts';
+import type { Fix, Rewrite } from '../fixes/result.ts';
+import { once } from '../support/once.ts';
+import type { OpenFile } from '../project/interfaces.ts';
+import { RULE_DEFINITIONS } from './index.ts';
+import type { Text } from '../support/text.ts';
+import type { Range } from '../support/types.ts';
+import { readDirectives } from './directives.ts';
 
 const EDITS_DISABLED_CODE: Text = {
   en: 'It also changes code whose finding a comment disables',

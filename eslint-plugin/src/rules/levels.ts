@@ -1,7 +1,7 @@
 /** Reads a rule's level and options from the layers of its configuration. */
-import type { RuleEntries } from '../workspace/config.js';
-import { isObject } from '../workspace/json.js';
-import { RULE_PREFIX } from './prefix.js';
+import type { RuleEntries } from '../workspace/config.ts';
+import { isObject } from '../workspace/json.ts';
+import { RULE_PREFIX } from './prefix.ts';
 
 export type RuleOptions = Readonly<Record<string, number | boolean>>;
 

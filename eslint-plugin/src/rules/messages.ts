@@ -1,16 +1,16 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
 import { keyNamesOf, type Finding } from 'lockproof-engine';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
-import type { FileLock, LockCall } from '../locks/index.js';
-import { patternOfKey } from '../project/records/uses.js';
-import { FILE } from '../semantic/reach.js';
-import { callersOf } from '../semantic/resolution/references.js';
-import { findFile, importsReach } from '../semantic/sources.js';
-import { evaluateString, keyPatternOf } from '../semantic/strings/evaluate.js';
-import { functionOf } from '../semantic/syntax/ast.js';
-import { durationIn, type LineOfFile, type Phrase, type Text } from '../support/text.js';
-import type { Node, SourceCode } from '../support/types.js';
-import { basename } from '../workspace/files.js';
+import type { FileLock, LockCall } from '../locks/index.ts';
+import { patternOfKey } from '../project/records/uses.ts';
+import { FILE } from '../semantic/reach.ts';
+import { callersOf } from '../semantic/resolution/references.ts';
+import { findFile, importsReach } from '../semantic/sources.ts';
+import { evaluateString, keyPatternOf } from '../semantic/strings/evaluate.ts';
+import { functionOf } from '../semantic/syntax/ast.ts';
+import { durationIn, type LineOfFile, type Phrase, type Text } from '../support/text.ts';
+import type { Node, SourceCode } from '../support/types.ts';
+import { basename } from '../workspace/files.ts';
 
 const MAX_QUOTE_LENGTH = 60;
 const MAX_NAMED_PATTERNS = 2;

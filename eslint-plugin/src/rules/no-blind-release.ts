@@ -1,5 +1,5 @@
-import { defineRule } from './define-rule.js';
-import { describePlace } from './messages.js';
+import { defineRule } from './define-rule.ts';
+import { describePlace } from './messages.ts';
 
 export default defineRule({
   name: 'no-blind-release',

@@ -1,7 +1,7 @@
 import { replacementMethod } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import { defineRule } from './define-rule.js';
-import { lineOf, quote } from './messages.js';
+import { defineRule } from './define-rule.ts';
+import { lineOf, quote } from './messages.ts';
 import {
   clientWithoutScripts,
   newsWithList,
@@ -10,11 +10,11 @@ import {
   forgottenKeys,
   mismatchOf,
   SCRIPT_CALLS,
-} from '../locks/dialects.js';
-import type { FileLock } from '../locks/index.js';
-import { findTestOfOutcome, listReleasesWithOutcome } from '../locks/tested-outcome.js';
-import { keepsLeaseWithoutKey } from '../semantic/redis/runtime-calls.js';
-import type { Node } from '../support/types.js';
+} from '../locks/dialects.ts';
+import type { FileLock } from '../locks/index.ts';
+import { findTestOfOutcome, listReleasesWithOutcome } from '../locks/tested-outcome.ts';
+import { keepsLeaseWithoutKey } from '../semantic/redis/runtime-calls.ts';
+import type { Node } from '../support/types.ts';
 
 export default defineRule({
   name: 'no-dialect-mismatch',

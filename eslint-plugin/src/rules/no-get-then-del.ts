@@ -1,4 +1,4 @@
-import { defineRule, strictCheck } from './define-rule.js';
+import { defineRule, strictCheck } from './define-rule.ts';
 
 export default defineRule({
   name: 'no-get-then-del',

@@ -1,13 +1,13 @@
 import { findTtlArguments, localSite, SHORTEST_TTL_MS, type Finding } from 'lockproof-engine';
-import { defineRule, strictCheck } from './define-rule.js';
-import { distinct } from '../support/groups.js';
-import type { Locks } from '../locks/index.js';
-import { scenarioRace } from '../locks/race-scenarios.js';
-import { quote } from './messages.js';
-import { maxDurationMsOf } from '../semantic/effects/max-duration.js';
-import { lazy } from '../support/once.js';
-import type { Text, TextData } from '../support/text.js';
-import type { Node } from '../support/types.js';
+import { defineRule, strictCheck } from './define-rule.ts';
+import { distinct } from '../support/groups.ts';
+import type { Locks } from '../locks/index.ts';
+import { scenarioRace } from '../locks/race-scenarios.ts';
+import { quote } from './messages.ts';
+import { maxDurationMsOf } from '../semantic/effects/max-duration.ts';
+import { lazy } from '../support/once.ts';
+import type { Text, TextData } from '../support/text.ts';
+import type { Node } from '../support/types.ts';
 
 export default defineRule({
   name: 'no-guessed-ttl',

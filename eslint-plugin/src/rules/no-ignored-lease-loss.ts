@@ -1,9 +1,9 @@
-import { defineRule, strictCheck } from './define-rule.js';
-import { listAdoptedProblems } from './problems.js';
-import { lineOf } from './messages.js';
-import { isDeliberateForCallers } from '../project/verdict/one-cause.js';
-import { workLeftBehind } from '../semantic/effects/unawaited.js';
-import type { Node } from '../support/types.js';
+import { defineRule, strictCheck } from './define-rule.ts';
+import { listAdoptedProblems } from './problems.ts';
+import { lineOf } from './messages.ts';
+import { isDeliberateForCallers } from '../project/verdict/one-cause.ts';
+import { workLeftBehind } from '../semantic/effects/unawaited.ts';
+import type { Node } from '../support/types.ts';
 
 export default defineRule({
   name: 'no-ignored-lease-loss',

@@ -1,14 +1,14 @@
 import { localSite, type Command } from 'lockproof-engine';
 import { analyzeScript, outlineScript } from 'lockproof-engine/lua';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import { defineRule } from './define-rule.js';
-import { distinct } from '../support/groups.js';
-import type { Locks } from '../locks/index.js';
-import { outlineOf } from '../locks/outline.js';
-import { scenarioRace } from '../locks/race-scenarios.js';
-import { locateInLuaFile, placeInText } from '../locks/scripts.js';
-import { quote } from './messages.js';
-import { placeOf } from '../semantic/syntax/place.js';
+import { defineRule } from './define-rule.ts';
+import { distinct } from '../support/groups.ts';
+import type { Locks } from '../locks/index.ts';
+import { outlineOf } from '../locks/outline.ts';
+import { scenarioRace } from '../locks/race-scenarios.ts';
+import { locateInLuaFile, placeInText } from '../locks/scripts.ts';
+import { quote } from './messages.ts';
+import { placeOf } from '../semantic/syntax/place.ts';
 
 export default defineRule({
   name: 'no-invalid-script',

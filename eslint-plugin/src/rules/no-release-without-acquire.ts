@@ -1,6 +1,6 @@
-import { basename } from '../workspace/files.js';
-import { defineRule, strictCheck } from './define-rule.js';
-import { lineOfAcquire, onLine } from './messages.js';
+import { basename } from '../workspace/files.ts';
+import { defineRule, strictCheck } from './define-rule.ts';
+import { lineOfAcquire, onLine } from './messages.ts';
 
 export default defineRule({
   name: 'no-release-without-acquire',

@@ -1,4 +1,4 @@
-import { defineRule } from './define-rule.js';
+import { defineRule } from './define-rule.ts';
 
 export default defineRule({
   name: 'no-stale-read',

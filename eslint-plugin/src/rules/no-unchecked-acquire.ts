@@ -1,12 +1,12 @@
 import type { Finding, ReplyComparison, Trace } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import { listAdoptedProblems } from './problems.js';
-import { findFile } from '../semantic/sources.js';
-import type { Node } from '../support/types.js';
-import { defineRule, strictCheck } from './define-rule.js';
-import { lineOf } from './messages.js';
-import type { LockCall } from '../locks/index.js';
-import type { Phrase, Text } from '../support/text.js';
+import { listAdoptedProblems } from './problems.ts';
+import { findFile } from '../semantic/sources.ts';
+import type { Node } from '../support/types.ts';
+import { defineRule, strictCheck } from './define-rule.ts';
+import { lineOf } from './messages.ts';
+import type { LockCall } from '../locks/index.ts';
+import type { Phrase, Text } from '../support/text.ts';
 
 const DEFECTS = [
   'uncheckedAcquire',

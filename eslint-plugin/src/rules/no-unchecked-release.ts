@@ -1,8 +1,8 @@
-import { defineRule, strictCheck } from './define-rule.js';
-import { isOnlyPrecaution } from '../project/description/sites/precautions.js';
-import { isKeptByCallers } from '../project/helpers/token-callers.js';
-import { isUncheckedInSection } from '../project/verdict/unchecked-releases.js';
-import { isReplyTested } from '../semantic/flow/replies.js';
+import { defineRule, strictCheck } from './define-rule.ts';
+import { isOnlyPrecaution } from '../project/description/sites/precautions.ts';
+import { isKeptByCallers } from '../project/helpers/token-callers.ts';
+import { isUncheckedInSection } from '../project/verdict/unchecked-releases.ts';
+import { isReplyTested } from '../semantic/flow/replies.ts';
 
 export default defineRule({
   name: 'no-unchecked-release',

@@ -1,9 +1,9 @@
-import type { Lock } from '../project/records/index.js';
-import { explainUndecided } from '../project/verdict/obligations.js';
-import type { Text } from '../support/text.js';
-import { basename } from '../workspace/files.js';
-import { defineRule, type Message } from './define-rule.js';
-import { quote } from './messages.js';
+import type { Lock } from '../project/records/index.ts';
+import { explainUndecided } from '../project/verdict/obligations.ts';
+import type { Text } from '../support/text.ts';
+import { basename } from '../workspace/files.ts';
+import { defineRule, type Message } from './define-rule.ts';
+import { quote } from './messages.ts';
 
 type MessageId = 'notChecked' | 'possibleLock';
 

@@ -1,9 +1,9 @@
-import { defineRule, type Message } from './define-rule.js';
-import { findingsInFile } from '../locks/lua-findings.js';
+import { defineRule, type Message } from './define-rule.ts';
+import { findingsInFile } from '../locks/lua-findings.ts';
 import { effectName, isBuilt, keyName, type ScriptEffect } from 'lockproof-engine/lua';
-import { quote } from './messages.js';
-import { locateInLuaFile, unguardedEffects } from '../locks/scripts.js';
-import type { Texts } from '../support/text.js';
+import { quote } from './messages.ts';
+import { locateInLuaFile, unguardedEffects } from '../locks/scripts.ts';
+import type { Texts } from '../support/text.ts';
 
 const EFFECTS: Texts<ReturnType<typeof effectName>> = {
   deletes: { en: 'deletes', zh: '删除' },

@@ -1,7 +1,7 @@
-import { planFix } from '../fixes/index.js';
-import { listMarkedInputs } from '../fixes/javascript/token/tighten/marker.js';
-import { parametersOf } from '../semantic/syntax/functions.js';
-import { defineRule } from './define-rule.js';
+import { planFix } from '../fixes/index.ts';
+import { listMarkedInputs } from '../fixes/javascript/token/tighten/marker.ts';
+import { parametersOf } from '../semantic/syntax/functions.ts';
+import { defineRule } from './define-rule.ts';
 
 export default defineRule({
   name: 'no-unused-fallback',

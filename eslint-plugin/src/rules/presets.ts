@@ -1,8 +1,8 @@
 /** What `recommended`, `strict` and `all` turn on. */
-import { collectOptions, type RuleOptions } from './define-rule.js';
-import { PRESETS, type Preset } from '../workspace/settings.js';
-import { RULE_DEFINITIONS } from './index.js';
-import { RULE_PREFIX } from './prefix.js';
+import { collectOptions, type RuleOptions } from './define-rule.ts';
+import { PRESETS, type Preset } from '../workspace/settings.ts';
+import { RULE_DEFINITIONS } from './index.ts';
+import { RULE_PREFIX } from './prefix.ts';
 
 type Level = 'error' | 'warn';
 

@@ -1,12 +1,12 @@
 /** Turns the engine's findings into problems that a rule can report as they are. Their message ids are the defects' names. */
 import type { Defect, Finding } from 'lockproof-engine';
-import type { FileLock, Locks } from '../locks/index.js';
-import type { LineOfFile, Text } from '../support/text.js';
-import type { Node } from '../support/types.js';
-import type { OpenFile } from '../project/interfaces.js';
-import { listAdopted, type Adopted } from '../project/verdict/adopted.js';
-import { distinct } from '../support/groups.js';
-import { describeLoss, lineOf } from './messages.js';
+import type { FileLock, Locks } from '../locks/index.ts';
+import type { LineOfFile, Text } from '../support/text.ts';
+import type { Node } from '../support/types.ts';
+import type { OpenFile } from '../project/interfaces.ts';
+import { listAdopted, type Adopted } from '../project/verdict/adopted.ts';
+import { distinct } from '../support/groups.ts';
+import { describeLoss, lineOf } from './messages.ts';
 
 export interface DefectProblem<D extends Defect> {
   readonly node: Node;

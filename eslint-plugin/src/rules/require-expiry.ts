@@ -1,6 +1,6 @@
 import { blameSite } from 'lockproof-engine';
-import { defineRule } from './define-rule.js';
-import { lineOf } from './messages.js';
+import { defineRule } from './define-rule.ts';
+import { lineOf } from './messages.ts';
 
 export default defineRule({
   name: 'require-expiry',

@@ -1,11 +1,11 @@
 import { type Finding } from 'lockproof-engine';
 import { isInErrorHandler } from 'lockproof-engine/syntax';
-import { workLeftBehind } from '../semantic/effects/unawaited.js';
-import { defineRule, strictCheck } from './define-rule.js';
-import type { Text } from '../support/text.js';
-import { spellValues, type WrittenValues } from '../project/verdict/caller-runs.js';
-import { listAdoptedProblems } from './problems.js';
-import { quote } from './messages.js';
+import { workLeftBehind } from '../semantic/effects/unawaited.ts';
+import { defineRule, strictCheck } from './define-rule.ts';
+import type { Text } from '../support/text.ts';
+import { spellValues, type WrittenValues } from '../project/verdict/caller-runs.ts';
+import { listAdoptedProblems } from './problems.ts';
+import { quote } from './messages.ts';
 
 export default defineRule({
   name: 'require-release',

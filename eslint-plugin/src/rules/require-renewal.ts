@@ -3,10 +3,10 @@ import {
   findUncheckedWrite,
   listUnreportedSections,
   listUnreportedWork,
-} from '../locks/work/index.js';
-import { sourceOf } from '../semantic/sources.js';
-import { defineRule } from './define-rule.js';
-import { describeSite, lineOf } from './messages.js';
+} from '../locks/work/index.ts';
+import { sourceOf } from '../semantic/sources.ts';
+import { defineRule } from './define-rule.ts';
+import { describeSite, lineOf } from './messages.ts';
 
 export default defineRule({
   name: 'require-renewal',

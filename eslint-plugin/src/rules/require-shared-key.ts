@@ -1,6 +1,6 @@
-import { defineRule } from './define-rule.js';
-import { keyOf } from '../locks/race.js';
-import { quote } from './messages.js';
+import { defineRule } from './define-rule.ts';
+import { keyOf } from '../locks/race.ts';
+import { quote } from './messages.ts';
 
 const OF_REQUEST = {
   part: { en: 'a new random value or timestamp', zh: '本次请求刚生成的随机值或时间戳' },

@@ -1,10 +1,10 @@
-import { findOwnUses } from '../project/description/uses/index.js';
-import type { OpenFile } from '../project/interfaces.js';
-import { defineRule } from './define-rule.js';
-import { releaseIn } from '../locks/race.js';
-import { describePlace, describeSite, quote } from './messages.js';
-import { findFile, textOf } from '../semantic/sources.js';
-import { unwrap } from '../semantic/syntax/ast.js';
+import { findOwnUses } from '../project/description/uses/index.ts';
+import type { OpenFile } from '../project/interfaces.ts';
+import { defineRule } from './define-rule.ts';
+import { releaseIn } from '../locks/race.ts';
+import { describePlace, describeSite, quote } from './messages.ts';
+import { findFile, textOf } from '../semantic/sources.ts';
+import { unwrap } from '../semantic/syntax/ast.ts';
 import {
   argumentsOf,
   localSite,
@@ -14,7 +14,7 @@ import {
   type Finding,
   type Token,
 } from 'lockproof-engine';
-import type { Text, Texts } from '../support/text.js';
+import type { Text, Texts } from '../support/text.ts';
 
 const SOURCE: Texts<NonNullable<Token['weak']>> = {
   clock: { en: 'the current time', zh: '当前时间' },

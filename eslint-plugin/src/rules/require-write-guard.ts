@@ -1,5 +1,5 @@
-import { defineRule } from './define-rule.js';
-import { lineOfAcquire } from './messages.js';
+import { defineRule } from './define-rule.ts';
+import { lineOfAcquire } from './messages.ts';
 
 export default defineRule({
   name: 'require-write-guard',

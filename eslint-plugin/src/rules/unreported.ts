@@ -1,5 +1,5 @@
-import type { RuleDefinition } from './define-rule.js';
-import { RULE_DEFINITIONS } from './index.js';
+import type { RuleDefinition } from './define-rule.ts';
+import { RULE_DEFINITIONS } from './index.ts';
 
 const idsOf = ({ messages }: RuleDefinition): string[] => Object.keys(messages);
 

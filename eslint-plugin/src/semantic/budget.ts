@@ -3,9 +3,9 @@
  * depth is not enough: `const b = a + a + a`, repeated 14 times, has millions of paths.
  */
 import { channel } from 'node:diagnostics_channel';
-import type { Location } from '../frontends/parse/lines.js';
-import type { Node } from '../support/types.js';
-import { locate } from './sources.js';
+import type { Location } from '../frontends/parse/lines.ts';
+import type { Node } from '../support/types.ts';
+import { locate } from './sources.ts';
 
 const MAX_STEPS = 100_000;
 /** Ends a cycle well before the call stack does, whose size differs between hosts. */

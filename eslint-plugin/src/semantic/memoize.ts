@@ -1,11 +1,11 @@
 /** Caches the answers of recursive queries on nodes until a file changes. */
 import { markRead, track, type Read } from 'lockproof-engine/reads';
-import { getOrInsert } from '../support/groups.js';
-import { once } from '../support/once.js';
-import type { Node } from '../support/types.js';
-import { countStep, withOwnBudget } from './budget.js';
-import { projectOf } from './sources.js';
-import { PROJECT, type Reach } from './reach.js';
+import { getOrInsert } from '../support/groups.ts';
+import { once } from '../support/once.ts';
+import type { Node } from '../support/types.ts';
+import { countStep, withOwnBudget } from './budget.ts';
+import { projectOf } from './sources.ts';
+import { PROJECT, type Reach } from './reach.ts';
 
 interface Entry<Result> {
   result: Result;

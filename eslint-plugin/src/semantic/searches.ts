@@ -2,7 +2,7 @@
  * Searches whose answers are stored by themselves. Code that narrows a wide search, or only counts its files, would depend on all that
  * it has ruled out. As a stored search it is answered again after a change, and an equal answer repeats nothing else.
  */
-import type { Sources } from './sources.js';
+import type { Sources } from './sources.ts';
 
 type Search = (project: Sources, ...values: string[]) => unknown;
 

@@ -1,22 +1,22 @@
 /** Every node of a parsed file leads back to that file and its project, so queries across files take nodes alone. */
 import { defineScan } from 'lockproof-engine/scans';
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import type { ParsedFile } from '../frontends/parse/index.js';
-import type { Location } from '../frontends/parse/lines.js';
-import { enter } from '../frontends/parse/observed.js';
-import { lazy, once } from '../support/once.js';
-import type { Node, Program, SourceCode, Span } from '../support/types.js';
-import { walk } from '../support/walk.js';
-import { recoverFrom } from '../workspace/errors.js';
-import { isScript } from '../workspace/languages.js';
-import type { LockproofSettings } from '../workspace/settings.js';
-import type { FileStore } from '../workspace/store.js';
-import type { TextFilter } from '../workspace/source-index.js';
-import type { FileFacts } from './redis/file.js';
-import { FILE, IMPORTS, PROJECT, type Reach } from './reach.js';
-import { defineFacts } from '../workspace/text-facts.js';
-import { groupBy } from '../support/groups.js';
-import type { RedisCommand } from './redis/commands.js';
+import type { ParsedFile } from '../frontends/parse/index.ts';
+import type { Location } from '../frontends/parse/lines.ts';
+import { enter } from '../frontends/parse/observed.ts';
+import { lazy, once } from '../support/once.ts';
+import type { Node, Program, SourceCode, Span } from '../support/types.ts';
+import { walk } from '../support/walk.ts';
+import { recoverFrom } from '../workspace/errors.ts';
+import { isScript } from '../workspace/languages.ts';
+import type { LockproofSettings } from '../workspace/settings.ts';
+import type { FileStore } from '../workspace/store.ts';
+import type { TextFilter } from '../workspace/source-index.ts';
+import type { FileFacts } from './redis/file.ts';
+import { FILE, IMPORTS, PROJECT, type Reach } from './reach.ts';
+import { defineFacts } from '../workspace/text-facts.ts';
+import { groupBy } from '../support/groups.ts';
+import type { RedisCommand } from './redis/commands.ts';
 
 export interface SourceFile extends ParsedFile {
   readonly project: Sources;

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import installFolder from '../install-folder.cjs';
-import { lazy } from './once.js';
-import type { Text } from './text.js';
+import { lazy } from './once.ts';
+import type { Text } from './text.ts';
 
 /** The language server bundles the plugin and keeps the pages in `rules/`. */
 const findPages = lazy(() => {

@@ -1,5 +1,5 @@
 /** Walks a syntax tree with its type annotations, which the engine's `childrenOf` leaves out. */
-import type { Node, SourceCode } from './types.js';
+import type { Node, SourceCode } from './types.ts';
 
 /** Visits every node below `root` once, parents first; a visitor that returns `false` skips the node's children. */
 export function walk(

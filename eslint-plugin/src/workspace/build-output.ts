@@ -1,10 +1,10 @@
 /** Recognises the files that TypeScript has compiled from the project's own sources. The next build would overwrite a fix there. */
 import { dirname, join, resolve, sep } from 'node:path';
-import type { Inputs } from './inputs.js';
-import { attemptOr } from './errors.js';
-import { LayoutCache } from './layout-cache.js';
-import type { FileStore } from './store.js';
-import { parseConfig } from './tsconfig.js';
+import type { Inputs } from './inputs.ts';
+import { attemptOr } from './errors.ts';
+import { LayoutCache } from './layout-cache.ts';
+import type { FileStore } from './store.ts';
+import { parseConfig } from './tsconfig.ts';
 
 interface Build {
   /** Ends in a separator. */

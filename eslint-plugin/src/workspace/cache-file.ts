@@ -10,10 +10,10 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import installFolder from '../install-folder.cjs';
-import { lazy } from '../support/once.js';
-import { digestOf } from './digest.js';
-import { attempt, attemptOr } from './errors.js';
-import { changedAt, namesIn } from './files.js';
+import { lazy } from '../support/once.ts';
+import { digestOf } from './digest.ts';
+import { attempt, attemptOr } from './errors.ts';
+import { changedAt, namesIn } from './files.ts';
 
 const MAX_FILES = 32;
 const MAX_BYTES = 256 * 2 ** 20;

@@ -1,6 +1,6 @@
 /** A cache in memory, for values that may hold syntax nodes. A value is reused until anything that it has read changes. */
 import { markRead, track, type Read } from 'lockproof-engine/reads';
-import { flatten, type Inputs } from './inputs.js';
+import { flatten, type Inputs } from './inputs.ts';
 
 interface Entry<T> {
   readonly value: T;

@@ -1,10 +1,10 @@
 /** `lockproof.config.json`, and how it combines with a preset and with ESLint's configuration. */
 import { dirname, resolve } from 'node:path';
-import type { Preset } from './settings.js';
-import { ConfigError } from './errors.js';
-import { isObject, parseJsonc } from './json.js';
-import { validate, type Schema } from './validate.js';
-import { compilePatterns } from './walk.js';
+import type { Preset } from './settings.ts';
+import { ConfigError } from './errors.ts';
+import { isObject, parseJsonc } from './json.ts';
+import { validate, type Schema } from './validate.ts';
+import { compilePatterns } from './walk.ts';
 
 export const CONFIG_FILE = 'lockproof.config.json';
 

@@ -1,6 +1,6 @@
 /** The system calls behind the `FileStore`. */
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
-import { lazy } from '../support/once.js';
+import { lazy } from '../support/once.ts';
 
 /** Larger files are not read at all. */
 const MAX_READ_BYTES = 64 * 1024 * 1024;

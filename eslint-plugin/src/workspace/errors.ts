@@ -1,5 +1,5 @@
 /** The errors of the project model. */
-import type { Text } from '../support/text.js';
+import type { Text } from '../support/text.ts';
 
 export class ParseError extends Error {
   override readonly name = 'ParseError';

@@ -1,9 +1,9 @@
 /** Uncached access to the disk. Source files are read through the `FileStore`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { canonicalPath } from './canonical-path.js';
-import { readStamp } from './disk.js';
-import { attemptOr } from './errors.js';
+import { canonicalPath } from './canonical-path.ts';
+import { readStamp } from './disk.ts';
+import { attemptOr } from './errors.ts';
 
 export { basename, join };
 

@@ -1,7 +1,7 @@
 /** Package manifests, read again only when they have changed. */
-import { stripBom } from './encoding.js';
-import { attemptOr } from './errors.js';
-import { changedAt, diskObserver, readText } from './files.js';
+import { stripBom } from './encoding.ts';
+import { attemptOr } from './errors.ts';
+import { changedAt, diskObserver, readText } from './files.ts';
 
 export interface JsonFile {
   path: string;

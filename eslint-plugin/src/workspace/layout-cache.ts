@@ -1,7 +1,7 @@
 import { markRead, untracked } from 'lockproof-engine/reads';
-import type { Inputs } from './inputs.js';
-import { LAYOUT } from './store.js';
-import { getOrInsert } from '../support/groups.js';
+import type { Inputs } from './inputs.ts';
+import { LAYOUT } from './store.ts';
+import { getOrInsert } from '../support/groups.ts';
 
 /** Caches what follows from the layout alone: what manifests and configuration say, and where they are. No entry tracks inputs. */
 export class LayoutCache<T> {

@@ -1,6 +1,6 @@
 /** The `package.json` files around a source file. */
-import { basename, foldersAbove, join } from './files.js';
-import { isObject, jsonAt, type JsonFile } from './json.js';
+import { basename, foldersAbove, join } from './files.ts';
+import { isObject, jsonAt, type JsonFile } from './json.ts';
 
 /** Nearest first. A manifest such as `{ "type": "module" }` only sets the module format of a folder, and is skipped. */
 export const manifestsAbove = (path: string): JsonFile[] =>

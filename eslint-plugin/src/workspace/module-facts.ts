@@ -2,7 +2,7 @@
  * Reads the imports and exports of a JavaScript or TypeScript module from its text, without building a tree. Every list
  * may have too many entries, such as an import inside a comment. They only choose the files that are parsed.
  */
-import { detach } from './words.js';
+import { detach } from './words.ts';
 
 const capturesOf = (pattern: RegExp, text: string): string[] =>
   Array.from(text.matchAll(pattern), ([, capture = '']) => capture);

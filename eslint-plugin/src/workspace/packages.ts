@@ -1,7 +1,7 @@
 /** Facts from the package manifests around a file. Unknown facts are null or false. */
 import { VERSIONED_LIBRARIES } from 'lockproof-engine/libraries';
-import { foldersAbove } from './files.js';
-import { DEPENDENCY_FIELDS, jsonAt, type JsonFile } from './json.js';
+import { foldersAbove } from './files.ts';
+import { DEPENDENCY_FIELDS, jsonAt, type JsonFile } from './json.ts';
 
 /** The linter's file name: a path, `<input>`, or absent. */
 type Filename = string | null | undefined;

@@ -4,7 +4,7 @@
  */
 import { commandsOfKind, mayAcquireInLua, SET_IF_MISSING } from 'lockproof-engine/commands';
 import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
-import { defineFact } from './text-facts.js';
+import { defineFact } from './text-facts.ts';
 
 /**
  * Lock words; not `block`, `clock`, `release` or `please`. Every file is searched, so each alternative starts with a literal and looks

@@ -1,13 +1,13 @@
 /** Questions to the disk other than a file's text or existence. A store keeps the answers, and asks again to notice a change. */
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { digestOf } from './digest.js';
-import { decode } from './encoding.js';
-import { attempt } from './errors.js';
-import { diskObserver, namesIn, realPath } from './files.js';
-import { DEPENDENCY_FIELDS, isObject, jsonAt, parseJsonObject, type JsonFile } from './json.js';
-import { isTracked } from './tracked.js';
-import { once } from '../support/once.js';
+import { digestOf } from './digest.ts';
+import { decode } from './encoding.ts';
+import { attempt } from './errors.ts';
+import { diskObserver, namesIn, realPath } from './files.ts';
+import { DEPENDENCY_FIELDS, isObject, jsonAt, parseJsonObject, type JsonFile } from './json.ts';
+import { isTracked } from './tracked.ts';
+import { once } from '../support/once.ts';
 
 /** The fields of a `package.json` that nothing reads, or that have a probe of their own. A reader of its text depends on all of it. */
 const UNREAD_FIELDS = new Set([

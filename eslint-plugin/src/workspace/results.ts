@@ -9,9 +9,9 @@
 import { channel } from 'node:diagnostics_channel';
 import { isDeepStrictEqual } from 'node:util';
 import { collect, markRead, untracked, type Read } from 'lockproof-engine/reads';
-import { attempt } from './errors.js';
-import { Answer, flatten, isPositions, type Inputs } from './inputs.js';
-import { getOrInsert } from '../support/groups.js';
+import { attempt } from './errors.ts';
+import { Answer, flatten, isPositions, type Inputs } from './inputs.ts';
+import { getOrInsert } from '../support/groups.ts';
 
 export type ResultKind = 'fixed' | 'movable' | 'query';
 

@@ -1,11 +1,11 @@
 /** Searches for words in a repository. Each search is an input, which changes when an edited, new or deleted file changes its result. */
 import { markRead, untracked } from 'lockproof-engine/reads';
-import { getOrInsert } from '../support/groups.js';
-import type { Inputs } from './inputs.js';
-import { isGenerated } from './generated.js';
-import { textOf, type FileStore } from './store.js';
-import { findFact, type TextFact } from './text-facts.js';
-import { containsWords, hashWords, hasWord, readWords, type Words } from './words.js';
+import { getOrInsert } from '../support/groups.ts';
+import type { Inputs } from './inputs.ts';
+import { isGenerated } from './generated.ts';
+import { textOf, type FileStore } from './store.ts';
+import { findFact, type TextFact } from './text-facts.ts';
+import { containsWords, hashWords, hasWord, readWords, type Words } from './words.ts';
 
 const MAX_SEARCHES = 20_000;
 /** Larger generated files count as empty: a few committed bundles would match every search. */

@@ -1,7 +1,7 @@
 /** The settings that all rules share, from `settings.lockproof` and `lockproof.config.json`. */
 import type { Wrapper } from 'lockproof-engine';
-import type { Text } from '../support/text.js';
-import { readWrappers } from './wrappers.js';
+import type { Text } from '../support/text.ts';
+import { readWrappers } from './wrappers.ts';
 
 /** Each preset includes the rules of those before it. */
 export const PRESETS = ['recommended', 'strict', 'all'] as const;

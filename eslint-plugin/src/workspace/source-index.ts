@@ -5,17 +5,17 @@
 import { basename, dirname, extname, isAbsolute } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { markRead, recall, remember, type Remembered } from 'lockproof-engine/reads';
-import { addTo, closureOf, getOrInsert } from '../support/groups.js';
-import { Cache } from './cache.js';
-import { inputOfFact, type Inputs } from './inputs.js';
-import { isScript } from './languages.js';
-import type { ModuleResolver } from './resolver.js';
-import { textOf, type FileStore } from './store.js';
-import type { Listing } from './walk.js';
-import { listExportedNames, listReExports, listSpecifiers, listStars } from './module-facts.js';
-import { Searches } from './searches.js';
-import { defineFact, findFact, type TextFact } from './text-facts.js';
-import { hashWords } from './words.js';
+import { addTo, closureOf, getOrInsert } from '../support/groups.ts';
+import { Cache } from './cache.ts';
+import { inputOfFact, type Inputs } from './inputs.ts';
+import { isScript } from './languages.ts';
+import type { ModuleResolver } from './resolver.ts';
+import { textOf, type FileStore } from './store.ts';
+import type { Listing } from './walk.ts';
+import { listExportedNames, listReExports, listSpecifiers, listStars } from './module-facts.ts';
+import { Searches } from './searches.ts';
+import { defineFact, findFact, type TextFact } from './text-facts.ts';
+import { hashWords } from './words.ts';
 
 /**
  * A further condition of a search. Equal ids must mean equal tests. One object is tested once per file, whatever the search.

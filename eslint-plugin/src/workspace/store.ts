@@ -2,7 +2,7 @@
 import { readdirSync, type Dirent } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { markRead } from 'lockproof-engine/reads';
-import { digestOf } from './digest.js';
+import { digestOf } from './digest.ts';
 import {
   distrustRecent,
   isSameKind,
@@ -11,13 +11,13 @@ import {
   readStamp,
   type ReadFailure,
   type Stamp,
-} from './disk.js';
-import { decode, isWide, stripBom, type FileContent } from './encoding.js';
-import { attemptOr } from './errors.js';
-import { positionsIn, type Inputs } from './inputs.js';
-import { languageOfFile } from './languages.js';
-import { runProbe, type Probe } from './probes.js';
-import { getOrInsert } from '../support/groups.js';
+} from './disk.ts';
+import { decode, isWide, stripBom, type FileContent } from './encoding.ts';
+import { attemptOr } from './errors.ts';
+import { positionsIn, type Inputs } from './inputs.ts';
+import { languageOfFile } from './languages.ts';
+import { runProbe, type Probe } from './probes.ts';
+import { getOrInsert } from '../support/groups.ts';
 
 /** The input that stands for manifests and configuration, and for the existence of each path that was asked about, other than sources. */
 export const LAYOUT = '<layout>';

@@ -1,11 +1,11 @@
 /** Tells tests from the application. A name such as `spec/` suggests a test, but a module that the application imports is none. */
 import { basename, dirname, extname, sep } from 'node:path';
-import { isScript } from './languages.js';
-import { listSpecifiers } from './module-facts.js';
-import type { ModuleResolver } from './resolver.js';
-import { isTestFile } from './settings.js';
-import type { SourceIndex } from './source-index.js';
-import { defineFact } from './text-facts.js';
+import { isScript } from './languages.ts';
+import { listSpecifiers } from './module-facts.ts';
+import type { ModuleResolver } from './resolver.ts';
+import { isTestFile } from './settings.ts';
+import type { SourceIndex } from './source-index.ts';
+import { defineFact } from './text-facts.ts';
 
 /** The `spec` of `spec.ts` and `openapi-spec.ts`, which may name the description of an API as well as a test. */
 const SPECIFICATION = /(?<=[\\/_-])spec(?=\.[cm]?[jt]sx?$)/i;

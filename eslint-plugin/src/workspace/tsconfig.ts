@@ -1,7 +1,7 @@
 /** Reads a `tsconfig.json` or `jsconfig.json`, and its `paths` and `baseUrl`. */
 import { basename, dirname, join, resolve } from 'node:path';
 import type { TsConfigJsonResolved } from 'get-tsconfig';
-import type { FileStore } from './store.js';
+import type { FileStore } from './store.ts';
 import vendor from '../support/vendor.cjs';
 
 /** Maps an import specifier to the paths that it may mean. */

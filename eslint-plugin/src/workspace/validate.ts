@@ -1,6 +1,6 @@
 /** Validates the configuration against the few JSON Schema keywords that it uses, with messages in both languages. */
-import type { Text } from '../support/text.js';
-import { isObject } from './json.js';
+import type { Text } from '../support/text.ts';
+import { isObject } from './json.ts';
 
 export interface Schema {
   readonly $schema?: string;

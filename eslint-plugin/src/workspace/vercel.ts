@@ -1,8 +1,8 @@
 /** The settings that a project's `vercel.json` gives one of its functions. */
 import { dirname, relative, sep } from 'node:path';
-import { foldersAbove, join } from './files.js';
-import { isObject, jsonAt } from './json.js';
-import { compilePatterns, isIgnored } from './walk.js';
+import { foldersAbove, join } from './files.ts';
+import { isObject, jsonAt } from './json.ts';
+import { compilePatterns, isIgnored } from './walk.ts';
 
 /** In seconds, from the first entry of `functions` that names or matches the file; null if there is none. */
 export function configuredMaxDuration(path: string): number | null {

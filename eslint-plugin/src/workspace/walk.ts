@@ -1,12 +1,12 @@
 /** Lists the files that can share a lock with a given file: those of its repository that git tracks or does not ignore. */
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, sep } from 'node:path';
-import { foldersAbove } from './files.js';
-import { parseJsonObject } from './json.js';
-import { languageOfFile } from './languages.js';
-import { textOf, type FileStore } from './store.js';
-import { lazy } from '../support/once.js';
-import { escapeRegExp } from '../support/regexp.js';
+import { foldersAbove } from './files.ts';
+import { parseJsonObject } from './json.ts';
+import { languageOfFile } from './languages.ts';
+import { textOf, type FileStore } from './store.ts';
+import { lazy } from '../support/once.ts';
+import { escapeRegExp } from '../support/regexp.ts';
 import vendor from '../support/vendor.cjs';
 
 const MANIFESTS = ['package.json', 'go.mod', 'pom.xml', 'build.gradle', 'pyproject.toml', 'requirements.txt'];

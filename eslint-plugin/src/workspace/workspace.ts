@@ -2,19 +2,19 @@
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { markRead, untracked } from 'lockproof-engine/reads';
-import { once } from '../support/once.js';
-import { canonicalPath } from './canonical-path.js';
-import { diskObserver } from './files.js';
-import type { SearchesState, SearchScope } from './searches.js';
-import { SourceIndex, type IndexState, type TextFilter } from './source-index.js';
-import { TestFiles, USES_TEST_FRAMEWORK, type TestImports } from './test-files.js';
-import { BuildOutput } from './build-output.js';
-import { Inputs } from './inputs.js';
-import { LayoutCache } from './layout-cache.js';
-import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
-import { forgetManifests } from './json.js';
-import { ModuleResolver, type ResolverState } from './resolver.js';
-import { FileStore, FOLDERS, LAYOUT, MODULES, type StoreState } from './store.js';
+import { once } from '../support/once.ts';
+import { canonicalPath } from './canonical-path.ts';
+import { diskObserver } from './files.ts';
+import type { SearchesState, SearchScope } from './searches.ts';
+import { SourceIndex, type IndexState, type TextFilter } from './source-index.ts';
+import { TestFiles, USES_TEST_FRAMEWORK, type TestImports } from './test-files.ts';
+import { BuildOutput } from './build-output.ts';
+import { Inputs } from './inputs.ts';
+import { LayoutCache } from './layout-cache.ts';
+import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.ts';
+import { forgetManifests } from './json.ts';
+import { ModuleResolver, type ResolverState } from './resolver.ts';
+import { FileStore, FOLDERS, LAYOUT, MODULES, type StoreState } from './store.ts';
 import {
   findRepository,
   isDataFile,
@@ -22,9 +22,9 @@ import {
   mergeListings,
   type FolderListings,
   type Listing,
-} from './walk.js';
-import type { Schema } from './validate.js';
-import { getOrInsert } from '../support/groups.js';
+} from './walk.ts';
+import type { Schema } from './validate.ts';
+import { getOrInsert } from '../support/groups.ts';
 
 type Repository = Listing & SearchScope & { readonly folders?: FolderListings };
 

@@ -1,6 +1,6 @@
 /** `settings.lockproof.wrappers`: the acquire, release and renew functions of a project's own lock helper. */
 import type { Wrapper } from 'lockproof-engine';
-import { isObject } from './json.js';
+import { isObject } from './json.ts';
 
 const KINDS: readonly Wrapper['kind'][] = ['acquire', 'release', 'renew'];
 

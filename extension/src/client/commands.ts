@@ -10,10 +10,10 @@ import {
   type LogOutputChannel,
 } from 'vscode';
 import { ExecuteCommandRequest, type Position } from 'vscode-languageclient/node';
-import { DebugInfoRequest, type FindingParams, type RepairByHand } from '../protocol/messages.js';
-import { EXPLAIN, FIX_FINDING, LOCKPROOF, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.js';
-import { deprecatedCommands } from './deprecated.js';
-import { openExample } from './example.js';
+import { DebugInfoRequest, type FindingParams, type RepairByHand } from '../protocol/messages.ts';
+import { EXPLAIN, FIX_FINDING, LOCKPROOF, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.ts';
+import { deprecatedCommands } from './deprecated.ts';
+import { openExample } from './example.ts';
 import {
   annotateLock,
   chooseFix,
@@ -23,11 +23,11 @@ import {
   fixWorkspace,
   reviewFix,
   runOnLock,
-} from './fixes.js';
-import type { Row } from './locks/rows.js';
-import { addRuntime } from './runtime.js';
-import type { WorkspaceScan } from './scan.js';
-import type { Server } from './server.js';
+} from './fixes.ts';
+import type { Row } from './locks/rows.ts';
+import { addRuntime } from './runtime.ts';
+import type { WorkspaceScan } from './scan.ts';
+import type { Server } from './server.ts';
 
 const STATUS_MESSAGE_MS = 5_000;
 

@@ -1,7 +1,7 @@
 /** Deprecated commands. They are hidden from the palette, and keep working for key bindings, tasks and command links, such as the panel's. */
 import { l10n, window, type ExtensionContext } from 'vscode';
-import { openRulePage } from './rule-pages.js';
-import type { WorkspaceScan } from './scan.js';
+import { openRulePage } from './rule-pages.ts';
+import type { WorkspaceScan } from './scan.ts';
 
 export function deprecatedCommands(
   context: ExtensionContext,

@@ -1,7 +1,7 @@
 /** Detects findings that another extension already shows. VS Code does not merge equal diagnostics. */
 import type { Position } from 'vscode-languageclient';
 import type { Diagnostic } from 'vscode';
-import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
+import { LOCKPROOF, withoutPrefix } from '../protocol/names.ts';
 
 /** Sources of extensions that run ESLint plugins. */
 const LINTERS: ReadonlySet<string | undefined> = new Set(['eslint', 'oxc']);

@@ -1,12 +1,12 @@
 /** Entry point of the extension. The analysis runs in the server's process. */
 import { window, type ExtensionContext } from 'vscode';
-import { registerCommands } from './commands.js';
-import { Findings } from './findings.js';
-import { fixOnSave } from './fix-on-save.js';
-import { RacePanel } from './race/panel.js';
-import { WorkspaceScan } from './scan.js';
-import { Server } from './server.js';
-import { showStatus } from './status.js';
+import { registerCommands } from './commands.ts';
+import { Findings } from './findings.ts';
+import { fixOnSave } from './fix-on-save.ts';
+import { RacePanel } from './race/panel.ts';
+import { WorkspaceScan } from './scan.ts';
+import { Server } from './server.ts';
+import { showStatus } from './status.ts';
 
 let server: Server | undefined;
 

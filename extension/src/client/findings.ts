@@ -1,8 +1,8 @@
 /** Merges the findings of open documents and of the scan into one diagnostic collection. */
 import { languages, Uri, workspace, type Diagnostic, type Disposable } from 'vscode';
-import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
-import { ruleOf, withoutDuplicates } from './duplicates.js';
-import { pageOf } from './rule-pages.js';
+import { LOCKPROOF, withoutPrefix } from '../protocol/names.ts';
+import { ruleOf, withoutDuplicates } from './duplicates.ts';
+import { pageOf } from './rule-pages.ts';
 
 export class Findings implements Disposable {
   readonly #shown = languages.createDiagnosticCollection(LOCKPROOF);

@@ -11,10 +11,10 @@ import {
   type TextEdit,
 } from 'vscode';
 import { CodeActionTriggerKind, type LanguageClient } from 'vscode-languageclient/node';
-import { requestFixAll } from './fixes.js';
-import { DOCUMENTS } from './language-client.js';
-import { isDroppedOnSave } from './save-actions.js';
-import type { Server } from './server.js';
+import { requestFixAll } from './fixes.ts';
+import { DOCUMENTS } from './language-client.ts';
+import { isDroppedOnSave } from './save-actions.ts';
+import type { Server } from './server.ts';
 
 export const fixOnSave = (server: Server): Disposable =>
   workspace.onWillSaveTextDocument((event) => {

@@ -29,11 +29,11 @@ import {
   FixWorkspaceRequest,
   type AnnotateParams,
   type FindingParams,
-} from '../protocol/messages.js';
-import { FIX_ALL, FIX_LOCKS } from '../protocol/names.js';
-import type { Row } from './locks/rows.js';
-import { showPlanning, showProgress } from './progress.js';
-import type { Server } from './server.js';
+} from '../protocol/messages.ts';
+import { FIX_ALL, FIX_LOCKS } from '../protocol/names.ts';
+import type { Row } from './locks/rows.ts';
+import { showPlanning, showProgress } from './progress.ts';
+import type { Server } from './server.ts';
 
 /** `files.refactoring.autoSave` then saves an edit to several files, as it does for the menu of quick fixes. */
 const LIKE_QUICK_FIX = { isRefactoring: true };

@@ -19,11 +19,11 @@ import {
   vsdiag,
   type LanguageClientOptions,
 } from 'vscode-languageclient/node';
-import { EDITOR_LANGUAGES } from '../protocol/languages.js';
-import type { InitializationOptions } from '../protocol/messages.js';
-import { FIX_FINDING, LOCKPROOF, NOT_A_LOCK, REVIEW_FIX, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.js';
-import type { Findings } from './findings.js';
-import { openRulePage, ruleOfPage } from './rule-pages.js';
+import { EDITOR_LANGUAGES } from '../protocol/languages.ts';
+import type { InitializationOptions } from '../protocol/messages.ts';
+import { FIX_FINDING, LOCKPROOF, NOT_A_LOCK, REVIEW_FIX, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.ts';
+import type { Findings } from './findings.ts';
+import { openRulePage, ruleOfPage } from './rule-pages.ts';
 
 /** Editable documents: not the old side of a diff, nor a chat input. */
 const SCHEMES = ['file', 'untitled', 'vscode-notebook-cell'];

@@ -1,9 +1,9 @@
 /** Shows a notification with Cancel for a request that turns out to take long. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { CancellationTokenSource, l10n, ProgressLocation, window, type CancellationToken } from 'vscode';
-import type { Work } from '../protocol/messages.js';
-import { withoutLinks } from '../protocol/names.js';
-import type { Server } from './server.js';
+import type { Work } from '../protocol/messages.ts';
+import { withoutLinks } from '../protocol/names.ts';
+import type { Server } from './server.ts';
 
 /** A quicker answer needs no notification, which would only flicker. */
 const QUIET_MS = 400;

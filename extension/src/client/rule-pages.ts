@@ -1,7 +1,7 @@
 /** The rules' pages, which are packaged with the extension. The manifest makes them open as a preview. */
 import { languageOf } from 'eslint-plugin-lockproof/text';
 import { commands, env, Uri } from 'vscode';
-import { withoutPrefix } from '../protocol/names.js';
+import { withoutPrefix } from '../protocol/names.ts';
 
 export const pageOf = (rule: string, extension: Uri): Uri =>
   Uri.joinPath(

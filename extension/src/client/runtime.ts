@@ -1,10 +1,10 @@
 /** Installs the runtime, and then fixes a lock with it. */
 import { CancellationTokenSource, commands, l10n, window, workspace } from 'vscode';
-import { AddRuntimeRequest, type FindingParams } from '../protocol/messages.js';
-import { LOCKPROOF, withoutLinks } from '../protocol/names.js';
-import { fixFinding } from './fixes.js';
-import { showProgress } from './progress.js';
-import type { Server } from './server.js';
+import { AddRuntimeRequest, type FindingParams } from '../protocol/messages.ts';
+import { LOCKPROOF, withoutLinks } from '../protocol/names.ts';
+import { fixFinding } from './fixes.ts';
+import { showProgress } from './progress.ts';
+import type { Server } from './server.ts';
 
 export async function addRuntime(server: Server, finding: FindingParams): Promise<void> {
   const source = new CancellationTokenSource();

@@ -1,5 +1,5 @@
 /** Reads `editor.codeActionsOnSave` as VS Code does. */
-import { FIX_ALL } from '../protocol/names.js';
+import { FIX_ALL } from '../protocol/names.ts';
 
 /** True if the setting names our kind for this save, but VS Code asks for a wider kind instead. */
 export function isDroppedOnSave(setting: unknown, isExplicit: boolean): boolean {

@@ -11,7 +11,7 @@ import {
   type Progress,
 } from 'vscode';
 import { State } from 'vscode-languageclient/node';
-import { isInstalled } from '../protocol/languages.js';
+import { isInstalled } from '../protocol/languages.ts';
 import {
   ListFilesRequest,
   ScanFilesNotification,
@@ -19,10 +19,10 @@ import {
   ScanRequest,
   type ScannedFile,
   type ScanResult,
-} from '../protocol/messages.js';
-import type { Findings } from './findings.js';
-import { LocksView } from './locks/view.js';
-import type { Server } from './server.js';
+} from '../protocol/messages.ts';
+import type { Findings } from './findings.ts';
+import { LocksView } from './locks/view.ts';
+import type { Server } from './server.ts';
 
 /** A change of branch creates and deletes many files at once. */
 const PAUSE_MS = 300;

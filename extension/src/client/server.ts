@@ -20,10 +20,10 @@ import {
   TrustedNotification,
   type StatusParams,
   type WorkProgress,
-} from '../protocol/messages.js';
-import type { Findings } from './findings.js';
-import { createClient } from './language-client.js';
-import { LOCKPROOF } from '../protocol/names.js';
+} from '../protocol/messages.ts';
+import type { Findings } from './findings.ts';
+import { createClient } from './language-client.ts';
+import { LOCKPROOF } from '../protocol/names.ts';
 
 export class Server {
   readonly #context: ExtensionContext;

@@ -9,11 +9,11 @@ import {
   type TextDocument,
 } from 'vscode';
 import { State } from 'vscode-languageclient/node';
-import type { StatusParams } from '../protocol/messages.js';
-import { LOCKPROOF } from '../protocol/names.js';
-import type { Findings } from './findings.js';
-import { DOCUMENTS } from './language-client.js';
-import type { Server } from './server.js';
+import type { StatusParams } from '../protocol/messages.ts';
+import { LOCKPROOF } from '../protocol/names.ts';
+import type { Findings } from './findings.ts';
+import { DOCUMENTS } from './language-client.ts';
+import type { Server } from './server.ts';
 
 const DEFAULTS = { detail: '', severity: LanguageStatusSeverity.Information, busy: false };
 

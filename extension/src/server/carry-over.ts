@@ -2,8 +2,8 @@
 import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import type { Range } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import type { EditorFinding } from './analysis/types.js';
-import { findChange, linesAround } from './text-change.js';
+import type { EditorFinding } from './analysis/types.ts';
+import { findChange, linesAround } from './text-change.ts';
 
 /** All findings at their new positions; null if the edits touch one of them, or lines that look like lock code. */
 export function carryOverAll(

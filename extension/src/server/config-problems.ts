@@ -1,10 +1,10 @@
 /** Shows a mistake in `lockproof.config.json` as a diagnostic of that file, because it removes all findings. */
 import { DiagnosticSeverity, type Connection, type Range } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { LOCKPROOF } from '../protocol/names.js';
-import type { ConfigMistake } from './analysis/types.js';
-import { readOrEmpty } from './cli.js';
-import type { Texts } from './texts.js';
+import { LOCKPROOF } from '../protocol/names.ts';
+import type { ConfigMistake } from './analysis/types.ts';
+import { readOrEmpty } from './cli.ts';
+import type { Texts } from './texts.ts';
 
 export class ConfigProblems {
   readonly #connection: Connection;

@@ -1,5 +1,5 @@
 import { CancellationTokenSource, type CancellationToken } from 'vscode-languageserver/node';
-import { isCancellation } from './analysis/thread.js';
+import { isCancellation } from './analysis/thread.ts';
 
 export interface Debounced {
   (pauseMs?: number): void;

@@ -10,22 +10,22 @@ import {
   type Location,
   type TextDocumentEdit,
 } from 'vscode-languageserver/node';
-import { RaceRequest } from '../protocol/messages.js';
-import { FIX_ALL, FIX_FILE } from '../protocol/names.js';
-import type { EditorFinding, Offers } from './analysis/types.js';
+import { RaceRequest } from '../protocol/messages.ts';
+import { FIX_ALL, FIX_FILE } from '../protocol/names.ts';
+import type { EditorFinding, Offers } from './analysis/types.ts';
 import {
   asksForFixAll,
   asksForQuickFixes,
   isNotebookCell,
   listQuickFixes,
   toAction,
-} from './answers/code-actions.js';
-import { findingAt, findingsIn, selectFinding, touches } from './answers/diagnostics.js';
-import { explainUnparsed, offerPlanning, wordFix } from './answers/explanations.js';
-import { createHover } from './answers/hover.js';
-import { fixFile } from './fix-commands.js';
-import { targetToFix, type Report } from './reports.js';
-import { reportOf, type Session } from './session.js';
+} from './answers/code-actions.ts';
+import { findingAt, findingsIn, selectFinding, touches } from './answers/diagnostics.ts';
+import { explainUnparsed, offerPlanning, wordFix } from './answers/explanations.ts';
+import { createHover } from './answers/hover.ts';
+import { fixFile } from './fix-commands.ts';
+import { targetToFix, type Report } from './reports.ts';
+import { reportOf, type Session } from './session.ts';
 
 const FIX_ON_SAVE_MS = 1_000;
 /** Selecting a whole file also asks for code actions, and must not plan every fix in it. */

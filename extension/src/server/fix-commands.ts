@@ -7,17 +7,17 @@ import {
   FixRequest,
   FixWorkspaceRequest,
   type FindingParams,
-} from '../protocol/messages.js';
-import { ADD_RUNTIME, EXPLAIN, FIX_LOCKS } from '../protocol/names.js';
-import type { RunOptions } from './analysis/thread.js';
-import type { Explanation, FixAllResult } from './analysis/types.js';
-import { toAction, withPreview } from './answers/code-actions.js';
-import { selectFinding } from './answers/diagnostics.js';
-import { explainCaveats, explainRest, explainUnparsed, wordFix } from './answers/explanations.js';
-import { addRuntime } from './install/request.js';
-import { showMessage, withProgress } from './notices.js';
-import { targetToFix, type Report } from './reports.js';
-import { reportOf, type Session } from './session.js';
+} from '../protocol/messages.ts';
+import { ADD_RUNTIME, EXPLAIN, FIX_LOCKS } from '../protocol/names.ts';
+import type { RunOptions } from './analysis/thread.ts';
+import type { Explanation, FixAllResult } from './analysis/types.ts';
+import { toAction, withPreview } from './answers/code-actions.ts';
+import { selectFinding } from './answers/diagnostics.ts';
+import { explainCaveats, explainRest, explainUnparsed, wordFix } from './answers/explanations.ts';
+import { addRuntime } from './install/request.ts';
+import { showMessage, withProgress } from './notices.ts';
+import { targetToFix, type Report } from './reports.ts';
+import { reportOf, type Session } from './session.ts';
 
 export function handleFixCommands(session: Session): void {
   const { connection, threads, scan, window } = session;

@@ -2,8 +2,8 @@
 import { dirname, isAbsolute, join, parse, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { canonicalPath } from '../../../eslint-plugin/dist/api/internal.js';
-import { EDITOR_LANGUAGES, languageOfFile } from '../protocol/languages.js';
-import { tryOrNull } from './cli.js';
+import { EDITOR_LANGUAGES, languageOfFile } from '../protocol/languages.ts';
+import { tryOrNull } from './cli.ts';
 
 export interface Folder {
   readonly uri: string;

@@ -1,9 +1,9 @@
 /** Entry point of the language server. */
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
-import { findLanguage } from './cli.js';
-import { serve } from './serve.js';
-import { textsIn } from './texts.js';
-import { VERSION } from './version.js';
+import { findLanguage } from './cli.ts';
+import { serve } from './serve.ts';
+import { textsIn } from './texts.ts';
+import { VERSION } from './version.ts';
 
 const TRANSPORT = /^--(?:stdio$|node-ipc$|(?:socket|pipe)(?:=|$))/;
 

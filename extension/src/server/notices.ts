@@ -7,10 +7,10 @@ import {
   type CancellationToken,
   type Connection,
 } from 'vscode-languageserver/node';
-import { ProgressNotification, type Work } from '../protocol/messages.js';
-import { withoutLinks } from '../protocol/names.js';
-import type { Explanation } from './analysis/types.js';
-import type { Window } from './window.js';
+import { ProgressNotification, type Work } from '../protocol/messages.ts';
+import { withoutLinks } from '../protocol/names.ts';
+import type { Explanation } from './analysis/types.ts';
+import type { Window } from './window.ts';
 
 export interface Running {
   readonly token: CancellationToken;

@@ -13,12 +13,12 @@ import type {
   TextDocuments,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { RunOptions } from './analysis/thread.js';
-import type { EditorFinding } from './analysis/types.js';
-import { toDiagnostic } from './answers/diagnostics.js';
-import { debounced, type Debounced } from './debounced.js';
-import type { Reports } from './reports.js';
-import type { Window } from './window.js';
+import type { RunOptions } from './analysis/thread.ts';
+import type { EditorFinding } from './analysis/types.ts';
+import { toDiagnostic } from './answers/diagnostics.ts';
+import { debounced, type Debounced } from './debounced.ts';
+import type { Reports } from './reports.ts';
+import type { Window } from './window.ts';
 
 const PAUSE_MS = 200;
 const MAX_PAUSE_MS = 750;

@@ -1,8 +1,8 @@
 /** Remembers what the last plan of each finding adds to its race, so that showing a race never needs a plan. */
 import type { Connection } from 'vscode-languageserver/node';
-import { PlannedRaceNotification, type FixableRace } from '../protocol/messages.js';
-import { withoutPrefix } from '../protocol/names.js';
-import type { EditorFinding, Replay } from './analysis/types.js';
+import { PlannedRaceNotification, type FixableRace } from '../protocol/messages.ts';
+import { withoutPrefix } from '../protocol/names.ts';
+import type { EditorFinding, Replay } from './analysis/types.ts';
 
 export class Replays {
   readonly #connection: Connection;

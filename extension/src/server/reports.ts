@@ -3,14 +3,14 @@ import { basename } from 'node:path';
 import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import type { CancellationToken } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { ANALYSED, type StatusParams } from '../protocol/messages.js';
-import { isCancellation, QuarantinedError, type RunOptions } from './analysis/thread.js';
-import type { AnalysisThreads } from './analysis/threads.js';
-import type { Analysis, EditorFinding, Place, Target } from './analysis/types.js';
-import { carryOver, carryOverAll } from './carry-over.js';
-import { modelPathOf } from './folders.js';
-import { resolveTarget } from './target.js';
-import type { Window } from './window.js';
+import { ANALYSED, type StatusParams } from '../protocol/messages.ts';
+import { isCancellation, QuarantinedError, type RunOptions } from './analysis/thread.ts';
+import type { AnalysisThreads } from './analysis/threads.ts';
+import type { Analysis, EditorFinding, Place, Target } from './analysis/types.ts';
+import { carryOver, carryOverAll } from './carry-over.ts';
+import { modelPathOf } from './folders.ts';
+import { resolveTarget } from './target.ts';
+import type { Window } from './window.ts';
 
 export interface Report extends Pick<StatusParams, 'reason' | 'state'> {
   readonly findings: readonly EditorFinding[];

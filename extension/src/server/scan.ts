@@ -10,17 +10,17 @@ import {
   type ScanResult,
   type ScanUpdate,
   type SkippedFiles,
-} from '../protocol/messages.js';
-import { toPlainText } from './analysis/messages.js';
-import { isCancellation } from './analysis/thread.js';
-import type { AnalysisThreads } from './analysis/threads.js';
-import type { Target } from './analysis/types.js';
-import { toDiagnostic } from './answers/diagnostics.js';
-import { debounced } from './debounced.js';
-import { pathOf } from './folders.js';
-import { changedSettings } from './settings.js';
-import { resolveTarget } from './target.js';
-import type { Window } from './window.js';
+} from '../protocol/messages.ts';
+import { toPlainText } from './analysis/messages.ts';
+import { isCancellation } from './analysis/thread.ts';
+import type { AnalysisThreads } from './analysis/threads.ts';
+import type { Target } from './analysis/types.ts';
+import { toDiagnostic } from './answers/diagnostics.ts';
+import { debounced } from './debounced.ts';
+import { pathOf } from './folders.ts';
+import { changedSettings } from './settings.ts';
+import { resolveTarget } from './target.ts';
+import type { Window } from './window.ts';
 
 const PROGRESS_MS = 100;
 const PAUSE_MS = 500;

@@ -16,22 +16,22 @@ import {
   ScanProgress,
   ScanRequest,
   StatusNotification,
-} from '../protocol/messages.js';
-import { ADD_RUNTIME, EXPLAIN, FIX_ALL, FIX_LOCKS, LOCKPROOF } from '../protocol/names.js';
-import { AnalysisThreads } from './analysis/threads.js';
-import { withPreview } from './answers/code-actions.js';
-import { collectDebugInfo } from './answers/debug-info.js';
-import { ConfigProblems } from './config-problems.js';
-import { handleFindingRequests } from './finding-requests.js';
-import { handleFixCommands } from './fix-commands.js';
-import { uriOf } from './folders.js';
-import { Publisher } from './publisher.js';
-import { Replays } from './replays.js';
-import { Reports } from './reports.js';
-import { Scan } from './scan.js';
-import { followDocuments, listOpenTargets, propagateDiskChange, type Session } from './session.js';
-import { VERSION } from './version.js';
-import { Window } from './window.js';
+} from '../protocol/messages.ts';
+import { ADD_RUNTIME, EXPLAIN, FIX_ALL, FIX_LOCKS, LOCKPROOF } from '../protocol/names.ts';
+import { AnalysisThreads } from './analysis/threads.ts';
+import { withPreview } from './answers/code-actions.ts';
+import { collectDebugInfo } from './answers/debug-info.ts';
+import { ConfigProblems } from './config-problems.ts';
+import { handleFindingRequests } from './finding-requests.ts';
+import { handleFixCommands } from './fix-commands.ts';
+import { uriOf } from './folders.ts';
+import { Publisher } from './publisher.ts';
+import { Replays } from './replays.ts';
+import { Reports } from './reports.ts';
+import { Scan } from './scan.ts';
+import { followDocuments, listOpenTargets, propagateDiskChange, type Session } from './session.ts';
+import { VERSION } from './version.ts';
+import { Window } from './window.ts';
 
 const listCapabilities = ({ pullsDiagnostics, isExtension }: Window): ServerCapabilities => ({
   textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: true },

@@ -1,15 +1,15 @@
 /** Propagates changes of buffers and files to the analysis, the diagnostics and the scan. */
 import type { CancellationToken, Connection, TextDocuments } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { AnalysisThreads } from './analysis/threads.js';
-import type { Target } from './analysis/types.js';
-import { debounced } from './debounced.js';
-import type { Publisher } from './publisher.js';
-import type { Replays } from './replays.js';
-import type { Report, Reports } from './reports.js';
-import type { Scan } from './scan.js';
-import { findPluginVersion, VERSION } from './version.js';
-import type { Window } from './window.js';
+import type { AnalysisThreads } from './analysis/threads.ts';
+import type { Target } from './analysis/types.ts';
+import { debounced } from './debounced.ts';
+import type { Publisher } from './publisher.ts';
+import type { Replays } from './replays.ts';
+import type { Report, Reports } from './reports.ts';
+import type { Scan } from './scan.ts';
+import { findPluginVersion, VERSION } from './version.ts';
+import type { Window } from './window.ts';
 
 /** The thread's memory is freed this long after the last document was closed. */
 const IDLE_MS = 30_000;

@@ -1,6 +1,6 @@
 /** The user's settings for a folder, as the editor knows them. */
 import { isDeepStrictEqual } from 'node:util';
-import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
+import { LOCKPROOF, withoutPrefix } from '../protocol/names.ts';
 import {
   DEFAULT_SETTINGS,
   LEVELS,
@@ -8,7 +8,7 @@ import {
   type Level,
   type Setting,
   type Settings,
-} from '../protocol/settings.js';
+} from '../protocol/settings.ts';
 
 /** Editors do not validate what users write, so an invalid value falls back to its default. */
 export function readSettings(given: unknown): Settings {

@@ -1,13 +1,13 @@
 /** Combines the editor's settings and the ESLint configuration into the scope in which a file is analysed. */
 import { parse } from 'node:path';
-import type { EslintLevels } from './cli.js';
-import { isInstalled, languageOfFile, needsFrontend } from '../protocol/languages.js';
-import { withoutPrefix } from '../protocol/names.js';
-import type { Settings } from '../protocol/settings.js';
-import type { Scope, Target } from './analysis/types.js';
-import { folderOf, isUntitled } from './folders.js';
-import { changedSettings } from './settings.js';
-import type { Window } from './window.js';
+import type { EslintLevels } from './cli.ts';
+import { isInstalled, languageOfFile, needsFrontend } from '../protocol/languages.ts';
+import { withoutPrefix } from '../protocol/names.ts';
+import type { Settings } from '../protocol/settings.ts';
+import type { Scope, Target } from './analysis/types.ts';
+import { folderOf, isUntitled } from './folders.ts';
+import { changedSettings } from './settings.ts';
+import type { Window } from './window.ts';
 
 /** The settings that have the same name and meaning in `lockproof.config.json`. */
 const SHARED: ReadonlySet<string> = new Set<keyof Settings>([

@@ -1,7 +1,7 @@
 /** The server's own messages. Those of findings and fixes come from the plugin. */
 import { localize, message, type Localized, type Text } from 'eslint-plugin-lockproof/text';
-import { catalog as race } from './answers/race-texts.js';
-import { catalog as install } from './install/texts.js';
+import { catalog as race } from './answers/race-texts.ts';
+import { catalog as install } from './install/texts.ts';
 
 export type Language = keyof Text;
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ancestorsOf, readOrEmpty, tryOrNull } from './cli.js';
+import { ancestorsOf, readOrEmpty, tryOrNull } from './cli.ts';
 
 /** Set by the bundler. */
 export const VERSION = process.env.LOCKPROOF_VERSION ?? 'unknown';

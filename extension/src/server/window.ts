@@ -12,15 +12,15 @@ import {
   type FileEvent,
   type InitializeParams,
 } from 'vscode-languageserver/node';
-import { isInstalled, SOURCE_FILES } from '../protocol/languages.js';
-import { TrustedNotification, type InitializationOptions } from '../protocol/messages.js';
-import { LOCKPROOF } from '../protocol/names.js';
-import { DEFAULT_SETTINGS, type Settings } from '../protocol/settings.js';
-import { debounced } from './debounced.js';
-import { EslintLevelReader, type EslintAnswer } from './eslint/levels.js';
-import { folderOf, pathOf, type Folder } from './folders.js';
-import { readSettings } from './settings.js';
-import { textsIn, type Language, type Texts } from './texts.js';
+import { isInstalled, SOURCE_FILES } from '../protocol/languages.ts';
+import { TrustedNotification, type InitializationOptions } from '../protocol/messages.ts';
+import { LOCKPROOF } from '../protocol/names.ts';
+import { DEFAULT_SETTINGS, type Settings } from '../protocol/settings.ts';
+import { debounced } from './debounced.ts';
+import { EslintLevelReader, type EslintAnswer } from './eslint/levels.ts';
+import { folderOf, pathOf, type Folder } from './folders.ts';
+import { readSettings } from './settings.ts';
+import { textsIn, type Language, type Texts } from './texts.ts';
 
 /** A change of branch touches many files at once. */
 const SETTLE_MS = 300;

@@ -1,6 +1,6 @@
 /** `--arg NAME=VALUE`: further arguments for the user's lock functions. */
-import { Problem } from './command.js';
-import type { Texts } from './texts/index.js';
+import { Problem } from './command.ts';
+import type { Texts } from './texts/index.ts';
 
 export const ARG = { type: 'string', value: 'NAME=VALUE', multiple: true } as const;
 

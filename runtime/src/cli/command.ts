@@ -1,7 +1,7 @@
 /** The interface of a command, and argument parsing. */
 import { parseArgs } from 'node:util';
-import type { Terminal } from './terminal.js';
-import type { Texts } from './texts/index.js';
+import type { Terminal } from './terminal.ts';
+import type { Texts } from './texts/index.ts';
 
 interface Option {
   type: 'string' | 'boolean';

@@ -2,9 +2,9 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ESLint, Linter } from 'eslint';
-import { findEslintConfig, readsEslintrc, type ConfigKind } from './eslint.js';
-import { ancestorsOf, readOrEmpty } from './paths.js';
-import { findPackage } from './project.js';
+import { findEslintConfig, readsEslintrc, type ConfigKind } from './eslint.ts';
+import { ancestorsOf, readOrEmpty } from './paths.ts';
+import { findPackage } from './project.ts';
 
 export interface ConfigFile {
   readonly path: string;

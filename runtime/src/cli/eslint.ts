@@ -4,9 +4,9 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as EslintModule from 'eslint';
-import { messageOf } from './errors.js';
-import { readOrEmpty } from './paths.js';
-import { findPackage } from './project.js';
+import { messageOf } from './errors.ts';
+import { readOrEmpty } from './paths.ts';
+import { findPackage } from './project.ts';
 
 /** In ESLint's order of precedence. */
 const FLAT = ['js', 'mjs', 'cjs', 'ts', 'mts', 'cts'].map((extension) => `eslint.config.${extension}`);

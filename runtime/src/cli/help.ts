@@ -1,8 +1,8 @@
 /** Generates the help from a command's options and its message catalog. */
-import { formatCommand } from './invocation.js';
-import type { Options } from './command.js';
-import { rowsOf, type Terminal } from './terminal.js';
-import { COMMAND_NAMES, LIVE_TOOL_NAMES, type CommandName, type Texts } from './texts/index.js';
+import { formatCommand } from './invocation.ts';
+import type { Options } from './command.ts';
+import { rowsOf, type Terminal } from './terminal.ts';
+import { COMMAND_NAMES, LIVE_TOOL_NAMES, type CommandName, type Texts } from './texts/index.ts';
 
 export function generalHelp(texts: Texts, terminal: Terminal): string {
   return [

@@ -1,24 +1,24 @@
 /** The parts of the command line that the extension bundles. They are no public interface. */
-export { Discovery } from './check/discover.js';
-export { findDockerFaults } from './docker/faults.js';
-export { DOCKER_TEXTS } from './docker/texts.js';
+export { Discovery } from './check/discover.ts';
+export { findDockerFaults } from './docker/faults.ts';
+export { DOCKER_TEXTS } from './docker/texts.ts';
 export {
   createConfigFinder,
   readLevels,
   usesLockproof,
   type ConfigFile,
   type EslintLevels,
-} from './eslint-levels.js';
-export { messageOf, tryOrNull } from './errors.js';
-export { createEslint } from './eslint.js';
-export { planTest } from './init-test/plan.js';
-export { Changes } from './install/changes.js';
-export { findInstallObstacle, listsRuntime } from './install/manager.js';
-export { runInstall, type InstallOptions } from './install/run-install.js';
-export { placeTarball, type Tarball } from './install/tarball.js';
-export { INSTALL_TEXTS } from './install/texts.js';
-export { hunksBetween } from './lines.js';
-export { addRuntime, findDeclaredRuntime, findRuntimeSpec, listManifests, manifestFor } from './manifest.js';
-export { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
-export { findInstallRoot, installingAll, listLockFiles } from './project.js';
-export { findLanguage, TEXTS as CLI_TEXTS } from './texts/index.js';
+} from './eslint-levels.ts';
+export { messageOf, tryOrNull } from './errors.ts';
+export { createEslint } from './eslint.ts';
+export { planTest } from './init-test/plan.ts';
+export { Changes } from './install/changes.ts';
+export { findInstallObstacle, listsRuntime } from './install/manager.ts';
+export { runInstall, type InstallOptions } from './install/run-install.ts';
+export { placeTarball, type Tarball } from './install/tarball.ts';
+export { INSTALL_TEXTS } from './install/texts.ts';
+export { hunksBetween } from './lines.ts';
+export { addRuntime, findDeclaredRuntime, findRuntimeSpec, listManifests, manifestFor } from './manifest.ts';
+export { ancestorsOf, readOrEmpty, relativePath } from './paths.ts';
+export { findInstallRoot, installingAll, listLockFiles } from './project.ts';
+export { findLanguage, TEXTS as CLI_TEXTS } from './texts/index.ts';

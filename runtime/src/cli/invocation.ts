@@ -2,9 +2,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { delimiter, join } from 'node:path';
-import { packageFolder } from './installation.js';
-import { readSpec, RUNTIME } from './manifest.js';
-import { managerOf, runningLockproof } from './project.js';
+import { packageFolder } from './installation.ts';
+import { readSpec, RUNTIME } from './manifest.ts';
+import { managerOf, runningLockproof } from './project.ts';
 
 const SCRIPT = join(packageFolder, 'bin/lockproof.js');
 

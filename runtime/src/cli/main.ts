@@ -1,11 +1,11 @@
 /** The `lockproof` process: clean-up, failed output and exit. */
 import { fstatSync, writeFileSync, writeSync } from 'node:fs';
-import { EXIT, type Life } from './command.js';
-import { tryOrNull } from './errors.js';
-import { run, selectTexts } from './run.js';
-import { exitCodeFor, Signals } from './signals.js';
-import { Terminal } from './terminal.js';
-import { textsFor, type Texts } from './texts/index.js';
+import { EXIT, type Life } from './command.ts';
+import { tryOrNull } from './errors.ts';
+import { run, selectTexts } from './run.ts';
+import { exitCodeFor, Signals } from './signals.ts';
+import { Terminal } from './terminal.ts';
+import { textsFor, type Texts } from './texts/index.ts';
 
 /** What a shell shows after SIGPIPE. */
 const CLOSED_PIPE_EXIT = 141;

@@ -1,8 +1,8 @@
 /** Makes the runtime a production dependency in `package.json`, and leaves the rest of the file as it is. */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { tryOrNull } from './errors.js';
-import { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
+import { tryOrNull } from './errors.ts';
+import { ancestorsOf, readOrEmpty, relativePath } from './paths.ts';
 
 export const RUNTIME = 'lockproof';
 const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] as const;

@@ -1,7 +1,7 @@
 /** File system paths. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { tryOrNull } from './errors.js';
+import { tryOrNull } from './errors.ts';
 
 /** A folder and its ancestors, nearest first, ending at `last` or at the root of the file system. */
 export const ancestorsOf = (folder: string, last?: string): string[] =>

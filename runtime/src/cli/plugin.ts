@@ -1,10 +1,10 @@
 /** Loads the analyser, which ships in the ESLint plugin and runs without ESLint. */
 import { join } from 'node:path';
 import type * as ProjectModule from 'eslint-plugin-lockproof/project';
-import { Problem } from './command.js';
-import { INSTALL_GUIDE, packageFolder } from './installation.js';
-import { findPackage } from './project.js';
-import type { Texts } from './texts/index.js';
+import { Problem } from './command.ts';
+import { INSTALL_GUIDE, packageFolder } from './installation.ts';
+import { findPackage } from './project.ts';
+import type { Texts } from './texts/index.ts';
 
 export const PLUGIN = 'eslint-plugin-lockproof';
 

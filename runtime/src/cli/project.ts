@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { tryOrNull } from './errors.js';
-import { readManifest } from './manifest.js';
-import { ancestorsOf, findRepository } from './paths.js';
-import { isInWorkspace, PNPM_WORKSPACE } from './workspaces.js';
+import { tryOrNull } from './errors.ts';
+import { readManifest } from './manifest.ts';
+import { ancestorsOf, findRepository } from './paths.ts';
+import { isInWorkspace, PNPM_WORKSPACE } from './workspaces.ts';
 
 /**
  * Resolves a package as the project's code would.

@@ -17,8 +17,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { messageOf, tryOrNull } from './errors.js';
-import { ancestorsOf, readOrNull } from './paths.js';
+import { messageOf, tryOrNull } from './errors.ts';
+import { ancestorsOf, readOrNull } from './paths.ts';
 
 export interface FileWrite {
   readonly path: string;

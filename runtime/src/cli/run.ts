@@ -1,23 +1,23 @@
 /** Dispatches to a command, and prints its errors. */
 import type { ConfigError } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import { COMMON, EXIT, Problem, readArguments, type Command, type Life } from './command.js';
-import { version } from './installation.js';
-import { commandHelp, generalHelp } from './help.js';
-import { formatCommand } from './invocation.js';
-import type { Terminal } from './terminal.js';
-import { LANGUAGES, textsFor, type CommandName, type Texts } from './texts/index.js';
+import { COMMON, EXIT, Problem, readArguments, type Command, type Life } from './command.ts';
+import { version } from './installation.ts';
+import { commandHelp, generalHelp } from './help.ts';
+import { formatCommand } from './invocation.ts';
+import type { Terminal } from './terminal.ts';
+import { LANGUAGES, textsFor, type CommandName, type Texts } from './texts/index.ts';
 
 const COMMANDS: Readonly<Record<CommandName, () => Promise<{ command: Command }>>> = {
-  init: () => import('./init/command.js'),
-  check: () => import('./check/command.js'),
-  explain: () => import('./explain/command.js'),
-  report: () => import('./report/command.js'),
-  prove: () => import('./prove/command.js'),
-  'init-test': () => import('./init-test/command.js'),
-  ttl: () => import('./ttl/command.js'),
-  doctor: () => import('./doctor/command.js'),
-  watch: () => import('./watch/command.js'),
+  init: () => import('./init/command.ts'),
+  check: () => import('./check/command.ts'),
+  explain: () => import('./explain/command.ts'),
+  report: () => import('./report/command.ts'),
+  prove: () => import('./prove/command.ts'),
+  'init-test': () => import('./init-test/command.ts'),
+  ttl: () => import('./ttl/command.ts'),
+  doctor: () => import('./doctor/command.ts'),
+  watch: () => import('./watch/command.ts'),
 };
 
 const isCommand = (name: string): name is CommandName => Object.hasOwn(COMMANDS, name);

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import picomatch from 'picomatch';
-import { readManifest } from './manifest.js';
-import { readOrEmpty, relativePath } from './paths.js';
+import { readManifest } from './manifest.ts';
+import { readOrEmpty, relativePath } from './paths.ts';
 
 export const PNPM_WORKSPACE = 'pnpm-workspace.yaml';
 

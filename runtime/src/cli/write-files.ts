@@ -1,8 +1,8 @@
 /** How a command writes: no signal and no failure leaves a file half written, and an error names the file. */
 import { existsSync, statSync, writeFileSync } from 'node:fs';
-import { Problem, type Call } from './command.js';
-import { readOrNull, relativePath } from './paths.js';
-import { FileChangedError, replaceFiles, WriteError, type FileWrite } from './replace-files.js';
+import { Problem, type Call } from './command.ts';
+import { readOrNull, relativePath } from './paths.ts';
+import { FileChangedError, replaceFiles, WriteError, type FileWrite } from './replace-files.ts';
 
 export type Writer = Pick<Call, 'texts' | 'withSignalsDeferred'>;
 

@@ -1,5 +1,5 @@
-import type { Clock } from '../clock.js';
-import type { Script } from '../scripts/template.js';
+import type { Clock } from '../clock.ts';
+import type { Script } from '../scripts/template.ts';
 
 /** One client, or a quorum of independent servers. */
 export type RedisAdapter = ClientAdapter | QuorumAdapter;

@@ -1,8 +1,8 @@
 /** Bun's built-in client. Every version has `send`. */
-import { systemClock } from '../clock.js';
-import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.js';
-import { withResend } from './resend.js';
-import { detectStandIn } from './stand-ins.js';
+import { systemClock } from '../clock.ts';
+import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.ts';
+import { withResend } from './resend.ts';
+import { detectStandIn } from './stand-ins.ts';
 
 /** The methods that identify this client. */
 export interface BunClient {

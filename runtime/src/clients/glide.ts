@@ -1,8 +1,8 @@
 /** valkey-glide 2, single and cluster. It routes a script by its first key, and rejects when the connection is lost. */
-import { systemClock } from '../clock.js';
-import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.js';
-import { withResend } from './resend.js';
-import { detectStandIn } from './stand-ins.js';
+import { systemClock } from '../clock.ts';
+import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.ts';
+import { withResend } from './resend.ts';
+import { detectStandIn } from './stand-ins.ts';
 
 /** The methods that identify this client. */
 export interface GlideClient {

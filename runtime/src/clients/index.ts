@@ -2,17 +2,17 @@
  * Detects a client by reading its properties. Class names vary, two copies of a library break `instanceof`, and a Proxy need not
  * forward `in`. A library's adapter is used only if the state that it reads is visible; any other wrapper is opaque.
  */
-import { show, wrongType } from '../arguments.js';
-import { getOrCreate } from '../get-or-create.js';
-import { hidesItsMembers } from '../proxies.js';
-import { quorumOf } from '../quorum.js';
-import { ADAPTER, type ClientAdapter, type RedisAdapter } from './adapter.js';
-import { bun, type BunClient } from './bun.js';
-import { glide, type GlideClient } from './glide.js';
-import { ioredis, type IoredisClient } from './ioredis.js';
-import { nodeRedis, type NodeRedisClient } from './node-redis.js';
-import { opaque, type EvalOnlyClient } from './opaque.js';
-import { upstash, type UpstashClient } from './upstash.js';
+import { show, wrongType } from '../arguments.ts';
+import { getOrCreate } from '../get-or-create.ts';
+import { hidesItsMembers } from '../proxies.ts';
+import { quorumOf } from '../quorum.ts';
+import { ADAPTER, type ClientAdapter, type RedisAdapter } from './adapter.ts';
+import { bun, type BunClient } from './bun.ts';
+import { glide, type GlideClient } from './glide.ts';
+import { ioredis, type IoredisClient } from './ioredis.ts';
+import { nodeRedis, type NodeRedisClient } from './node-redis.ts';
+import { opaque, type EvalOnlyClient } from './opaque.ts';
+import { upstash, type UpstashClient } from './upstash.ts';
 
 /** A client, or the clients of independent servers that form a quorum. */
 export type RedisClient = SingleClient | readonly SingleClient[];

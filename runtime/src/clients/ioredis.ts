@@ -1,10 +1,10 @@
 /** ioredis 5 and 6 and iovalkey, single and Cluster. The library routes by KEYS[1] and puts its keyPrefix before each key. */
 import type { Writable } from 'node:stream';
-import { systemClock } from '../clock.js';
-import { orUndefined } from '../proxies.js';
-import { toSingleArgument, type ClientAdapter, type ScriptArgument } from './adapter.js';
-import { followSentinels, type SentinelClient } from './sentinel.js';
-import { detectStandIn } from './stand-ins.js';
+import { systemClock } from '../clock.ts';
+import { orUndefined } from '../proxies.ts';
+import { toSingleArgument, type ClientAdapter, type ScriptArgument } from './adapter.ts';
+import { followSentinels, type SentinelClient } from './sentinel.ts';
+import { detectStandIn } from './stand-ins.ts';
 
 /** The methods that the runtime calls. */
 export interface IoredisClient {

@@ -1,9 +1,9 @@
 /** node-redis 4, 5 and 6: client, cluster, pool and sentinel take keys and arguments in one object, strings only. */
-import { systemClock } from '../clock.js';
-import { builtin } from '../node.js';
-import type { ClientAdapter, ScriptArgument } from './adapter.js';
-import { withResend } from './resend.js';
-import { detectStandIn } from './stand-ins.js';
+import { systemClock } from '../clock.ts';
+import { builtin } from '../node.ts';
+import type { ClientAdapter, ScriptArgument } from './adapter.ts';
+import { withResend } from './resend.ts';
+import { detectStandIn } from './stand-ins.ts';
 
 /** The methods that the runtime calls. */
 export interface NodeRedisClient {

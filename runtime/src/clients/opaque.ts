@@ -2,12 +2,12 @@
  * Mocks, and wrappers that hide which client they forward to. The libraries disagree on how EVAL is called, so each way is tried
  * until one gets a reply. That is safe: a script that is called in another library's way gets no keys, and changes nothing.
  */
-import { systemClock } from '../clock.js';
-import { orUndefined } from '../proxies.js';
-import type { ClientAdapter, ScriptArgument } from './adapter.js';
-import { toIoredisArgument } from './ioredis.js';
-import { carryKeys, toNodeRedisArgument } from './node-redis.js';
-import { hasMockFunction } from './stand-ins.js';
+import { systemClock } from '../clock.ts';
+import { orUndefined } from '../proxies.ts';
+import type { ClientAdapter, ScriptArgument } from './adapter.ts';
+import { toIoredisArgument } from './ioredis.ts';
+import { carryKeys, toNodeRedisArgument } from './node-redis.ts';
+import { hasMockFunction } from './stand-ins.ts';
 
 /** A mock needs only `eval`, as ioredis defines it. */
 export interface EvalOnlyClient {

@@ -1,6 +1,6 @@
 /** For clients that reject pending commands on a disconnect instead of resending them. */
-import type { ClientAdapter, Scripting } from './adapter.js';
-import { kindOf } from './error-kinds.js';
+import type { ClientAdapter, Scripting } from './adapter.ts';
+import { kindOf } from './error-kinds.ts';
 
 /** Resends an interrupted command once. The token makes every command safe to repeat. */
 export function withResend(client: Scripting): Scripting & Pick<ClientAdapter, 'connection' | 'evalOnce'> {

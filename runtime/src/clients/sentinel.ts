@@ -6,11 +6,11 @@
  * it would with `failoverDetector`, and the command is sent again.
  */
 import type { Socket } from 'node:net';
-import { systemClock } from '../clock.js';
-import { getOrCreate } from '../get-or-create.js';
-import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
-import type { ClientAdapter } from './adapter.js';
-import { redactCommand } from './redact.js';
+import { systemClock } from '../clock.ts';
+import { getOrCreate } from '../get-or-create.ts';
+import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.ts';
+import type { ClientAdapter } from './adapter.ts';
+import { redactCommand } from './redact.ts';
 
 interface Address {
   host: string;

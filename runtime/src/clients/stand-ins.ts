@@ -1,6 +1,6 @@
 /** Tells a library's own client from a wrapper of it, and from a test double. */
-import { orUndefined } from '../proxies.js';
-import type { ClientAdapter } from './adapter.js';
+import { orUndefined } from '../proxies.ts';
+import type { ClientAdapter } from './adapter.ts';
 
 type Members = Record<string, unknown>;
 

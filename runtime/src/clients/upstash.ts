@@ -1,7 +1,7 @@
 /** @upstash/redis and @vercel/kv: Redis over HTTP. The client retries a request that got no response. */
-import { systemClock } from '../clock.js';
-import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.js';
-import { hasMockFunction } from './stand-ins.js';
+import { systemClock } from '../clock.ts';
+import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.ts';
+import { hasMockFunction } from './stand-ins.ts';
 
 /** The methods that identify this client. */
 export interface UpstashClient {

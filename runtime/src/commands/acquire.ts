@@ -1,11 +1,11 @@
-import { SAME_TAG_HINT, type LockTarget, type OwnedLock } from '../keys.js';
-import { NoMajorityError } from '../quorum.js';
-import { ACQUIRE, RENEW, STORE_FENCE } from '../scripts/index.js';
-import { ONLY_JOINS, type WaitMode } from '../scripts/protocol.js';
-import { parseInteger } from '../scripts/replies.js';
-import { runScript, runWithFallback } from '../scripts/run.js';
-import { withTimeout } from '../timeout.js';
-import { releaseOrphan } from './release.js';
+import { SAME_TAG_HINT, type LockTarget, type OwnedLock } from '../keys.ts';
+import { NoMajorityError } from '../quorum.ts';
+import { ACQUIRE, RENEW, STORE_FENCE } from '../scripts/index.ts';
+import { ONLY_JOINS, type WaitMode } from '../scripts/protocol.ts';
+import { parseInteger } from '../scripts/replies.ts';
+import { runScript, runWithFallback } from '../scripts/run.ts';
+import { withTimeout } from '../timeout.ts';
+import { releaseOrphan } from './release.ts';
 
 /** What a client adds to the queue if the lock is busy. */
 export interface QueueRequest {

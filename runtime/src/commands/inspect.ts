@@ -1,9 +1,9 @@
-import type { QuorumAdapter, RedisAdapter } from '../clients/adapter.js';
-import { collectReplies, majorityOf, NoMajorityError } from '../quorum.js';
-import { INSPECT } from '../scripts/index.js';
-import { CHANNEL_PREFIX, VALUE_MARK } from '../scripts/protocol.js';
-import { runScript } from '../scripts/run.js';
-import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
+import type { QuorumAdapter, RedisAdapter } from '../clients/adapter.ts';
+import { collectReplies, majorityOf, NoMajorityError } from '../quorum.ts';
+import { INSPECT } from '../scripts/index.ts';
+import { CHANNEL_PREFIX, VALUE_MARK } from '../scripts/protocol.ts';
+import { runScript } from '../scripts/run.ts';
+import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.ts';
 
 interface Holder {
   token: string;

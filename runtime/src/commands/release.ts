@@ -1,7 +1,7 @@
-import { membersOf, type ClientAdapter, type RedisAdapter } from '../clients/adapter.js';
-import { isPermanent } from '../clients/error-kinds.js';
-import { LockUnavailableError } from '../errors.js';
-import { receiptKeysOf, type StoredLock } from '../keys.js';
+import { membersOf, type ClientAdapter, type RedisAdapter } from '../clients/adapter.ts';
+import { isPermanent } from '../clients/error-kinds.ts';
+import { LockUnavailableError } from '../errors.ts';
+import { receiptKeysOf, type StoredLock } from '../keys.ts';
 import {
   DROP_RECEIPT,
   LEAVE,
@@ -9,15 +9,15 @@ import {
   RELEASE_FOREIGN,
   RELEASE_FOREIGN_WITH_RECEIPT,
   RELEASE_WITH_RECEIPT,
-} from '../scripts/index.js';
-import { RELEASED_BEFORE_WAITERS, RELEASED_TO_POLLERS } from '../scripts/protocol.js';
-import { APART_MARK } from '../scripts/receipt.js';
-import { newCommandId, parseInteger, treatsAsMock } from '../scripts/replies.js';
-import { asText, runScript, runWithFallback, type SendAs } from '../scripts/run.js';
-import { COMMAND_TIMEOUT_MS, withTimeoutUnlessOnce } from '../timeout.js';
-import { isPackageToken } from '../token.js';
-import { shouldOpenHandover, yieldedLocks } from '../waiting/fairness.js';
-import { warnReleaseFailed } from '../warnings.js';
+} from '../scripts/index.ts';
+import { RELEASED_BEFORE_WAITERS, RELEASED_TO_POLLERS } from '../scripts/protocol.ts';
+import { APART_MARK } from '../scripts/receipt.ts';
+import { newCommandId, parseInteger, treatsAsMock } from '../scripts/replies.ts';
+import { asText, runScript, runWithFallback, type SendAs } from '../scripts/run.ts';
+import { COMMAND_TIMEOUT_MS, withTimeoutUnlessOnce } from '../timeout.ts';
+import { isPackageToken } from '../token.ts';
+import { shouldOpenHandover, yieldedLocks } from '../waiting/fairness.ts';
+import { warnReleaseFailed } from '../warnings.ts';
 
 export type ReleaseOutcome =
   | { released: true }

@@ -1,13 +1,13 @@
-import type { QuorumAdapter, RedisAdapter, ScriptArgument } from '../clients/adapter.js';
-import type { OwnedLock, StoredLock } from '../keys.js';
-import { voteOn } from '../quorum.js';
-import { ACQUIRE, RENEW, ROTATE, SET_TTL } from '../scripts/index.js';
-import { parseInteger } from '../scripts/replies.js';
-import { runScript, runWithFallback, type SendAs } from '../scripts/run.js';
-import { COMMAND_TIMEOUT_MS, withTimeout, withTimeoutUnlessOnce } from '../timeout.js';
-import { isPackageToken } from '../token.js';
-import { storeQuorumFence } from './acquire.js';
-import { releaseOrphan } from './release.js';
+import type { QuorumAdapter, RedisAdapter, ScriptArgument } from '../clients/adapter.ts';
+import type { OwnedLock, StoredLock } from '../keys.ts';
+import { voteOn } from '../quorum.ts';
+import { ACQUIRE, RENEW, ROTATE, SET_TTL } from '../scripts/index.ts';
+import { parseInteger } from '../scripts/replies.ts';
+import { runScript, runWithFallback, type SendAs } from '../scripts/run.ts';
+import { COMMAND_TIMEOUT_MS, withTimeout, withTimeoutUnlessOnce } from '../timeout.ts';
+import { isPackageToken } from '../token.ts';
+import { storeQuorumFence } from './acquire.ts';
+import { releaseOrphan } from './release.ts';
 
 export type RenewalResult = 'renewed' | 'expired' | 'taken';
 

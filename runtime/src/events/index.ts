@@ -1,9 +1,9 @@
 /** Events, statistics, TTL advice and token hashing. */
-export { advise as adviseTtl } from '../advice.js';
-export type { AdviceBasis, AdviceOptions, AdviceStats, AdviceWarning, TtlAdvice } from '../advice.js';
-export { LOST_CHANNEL } from '../losses.js';
-export type { Distribution, LockStats } from '../metrics.js';
-export { channelOf } from './publish.js';
+export { advise as adviseTtl } from '../advice.ts';
+export type { AdviceBasis, AdviceOptions, AdviceStats, AdviceWarning, TtlAdvice } from '../advice.ts';
+export { LOST_CHANNEL } from '../losses.ts';
+export type { Distribution, LockStats } from '../metrics.ts';
+export { channelOf } from './publish.ts';
 export type {
   Acquired,
   Busy,
@@ -14,5 +14,5 @@ export type {
   RenewalFailed,
   Renewed,
   Worked,
-} from './publish.js';
-export { hashToken } from '../token.js';
+} from './publish.ts';
+export { hashToken } from '../token.ts';

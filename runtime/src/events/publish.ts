@@ -1,6 +1,6 @@
 /** Lock events, published on `node:diagnostics_channel`. */
-import type { LossCause } from '../errors.js';
-import { builtin } from '../node.js';
+import type { LossCause } from '../errors.ts';
+import { builtin } from '../node.ts';
 
 /** The lock was acquired. */
 export interface Acquired {

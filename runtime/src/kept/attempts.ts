@@ -1,10 +1,10 @@
 /** The SETs that `trackLease` has recorded. Nothing says whether one succeeded, until `keepLease` is called for it. */
-import { checkKeys, checkTtl, toRedisString, type LockKey } from '../arguments.js';
-import { adapterOf, checkGrantsLeases, type RedisClient } from '../clients/index.js';
-import { deadlineOf } from '../deadline.js';
-import { resolveTarget } from '../keys.js';
-import type { Acquisition } from '../lease-state.js';
-import { monotonicMs } from '../node.js';
+import { checkKeys, checkTtl, toRedisString, type LockKey } from '../arguments.ts';
+import { adapterOf, checkGrantsLeases, type RedisClient } from '../clients/index.ts';
+import { deadlineOf } from '../deadline.ts';
+import { resolveTarget } from '../keys.ts';
+import type { Acquisition } from '../lease-state.ts';
+import { monotonicMs } from '../node.ts';
 
 export interface Attempt {
   readonly client: RedisClient;

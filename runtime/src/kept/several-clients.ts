@@ -2,12 +2,12 @@
  * Keeps a lock whose token and key were tracked through several clients. Those may reach one database, as in a retry on a pool, or one
  * each, as in a job for all tenants. The caller's SET may be any of them, so all are renewed, and the loss of any ends the lease.
  */
-import type { ReleaseOutcome } from '../commands/release.js';
-import type { LockEvent } from '../events/publish.js';
-import { LeaseState } from '../lease-state.js';
-import { LockLease } from '../lease.js';
-import { announce } from '../losses.js';
-import { forgetAttempt, toAcquisition, type Attempt } from './attempts.js';
+import type { ReleaseOutcome } from '../commands/release.ts';
+import type { LockEvent } from '../events/publish.ts';
+import { LeaseState } from '../lease-state.ts';
+import { LockLease } from '../lease.ts';
+import { announce } from '../losses.ts';
+import { forgetAttempt, toAcquisition, type Attempt } from './attempts.ts';
 
 /** The attempts stay on record until they are over, because each may have a caller that is still to come. */
 export function keepAll(latest: Attempt, earlier: readonly Attempt[], maxHoldMs: number): LockLease {

@@ -1,9 +1,9 @@
 /** Metrics and spans of OpenTelemetry from the events of locks. */
 import { diag, metrics, trace, type MeterProvider, type TracerProvider } from '@opentelemetry/api';
-import { show, wrongType } from '../arguments.js';
-import { listen, type LockEvent } from '../events/publish.js';
-import { metricsInto } from './metrics.js';
-import { spansInto } from './spans.js';
+import { show, wrongType } from '../arguments.ts';
+import { listen, type LockEvent } from '../events/publish.ts';
+import { metricsInto } from './metrics.ts';
+import { spansInto } from './spans.ts';
 
 /** What `observeLocks` takes. */
 export interface ObserveLocksOptions {

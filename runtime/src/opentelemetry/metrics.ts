@@ -1,6 +1,6 @@
 /** Converts events to counters and histograms. */
 import type { Attributes, Meter } from '@opentelemetry/api';
-import type { LockEvent } from '../events/publish.js';
+import type { LockEvent } from '../events/publish.ts';
 
 /** In seconds, OpenTelemetry's unit for durations: from a fast round trip to a long hold. */
 const BOUNDARIES = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];

@@ -1,7 +1,7 @@
 /** Converts events to spans. An event carries its duration, so the span is recorded afterwards. */
 import { SpanStatusCode, trace, type Attributes, type Tracer } from '@opentelemetry/api';
-import type { LockEvent } from '../events/publish.js';
-import { errorType } from './metrics.js';
+import type { LockEvent } from '../events/publish.ts';
+import { errorType } from './metrics.ts';
 
 /** @returns a recorder for an event and its lock's attributes; the active span becomes the parent */
 export function spansInto(tracer: Tracer): (event: LockEvent, lock: Attributes) => void {

@@ -1,6 +1,6 @@
 /** Lua for the fence hash, which stores the last fencing token (`fence`) and the last released token (`released`). */
-import { PACKAGE_MARK } from '../token.js';
-import { forEachLock, when, type KeyLayout, type LuaKeys } from './template.js';
+import { PACKAGE_MARK } from '../token.ts';
+import { forEachLock, when, type KeyLayout, type LuaKeys } from './template.ts';
 
 /** After the hash expires, the server's clock keeps fencing tokens rising. */
 export const FENCE_TTL_MS = 24 * 3_600_000;

@@ -3,11 +3,11 @@
  * Unless noted, ARGV[1] is the token and ARGV[2] the TTL, and the result is positive on success, 0 if a lock has another holder,
  * and -1 if a lock is gone.
  */
-import { FENCE_TTL_MS, readFences, recordRelease, returnNextFence } from './fence.js';
-import { RELEASED_BEFORE_WAITERS, VALUE_MARK } from './protocol.js';
-import { dequeue, enqueue, handOver, hasNoWaiters, isReservedFor } from './queue.js';
-import { receiptKey, withReceipt } from './receipt.js';
-import { defineScript, forEachLock, luaKeys, when, type KeyLayout, type LuaKeys } from './template.js';
+import { FENCE_TTL_MS, readFences, recordRelease, returnNextFence } from './fence.ts';
+import { RELEASED_BEFORE_WAITERS, VALUE_MARK } from './protocol.ts';
+import { dequeue, enqueue, handOver, hasNoWaiters, isReservedFor } from './queue.ts';
+import { receiptKey, withReceipt } from './receipt.ts';
+import { defineScript, forEachLock, luaKeys, when, type KeyLayout, type LuaKeys } from './template.ts';
 
 /** Sets `status` to 1, 0 or -1. The DEL of a missing key fails on a replica, whose data may be too stale to report a loss. */
 const checkOwnership = (layout: KeyLayout, isForeign = 'holder ~= ARGV[1]'): string => `

@@ -7,15 +7,15 @@
  * The application may own a key of that name, so it is only changed if it holds such entries, and only created while an older
  * runtime holds the lock.
  */
-import { PACKAGE_MARK, TOKEN_MARK } from '../token.js';
+import { PACKAGE_MARK, TOKEN_MARK } from '../token.ts';
 import {
   CHANNEL_PREFIX,
   MAX_URGENCY,
   QUEUE_TTL_MS,
   REMOTE_CHANNEL_PREFIX,
   RESERVATION_MS,
-} from './protocol.js';
-import type { LuaKeys } from './template.js';
+} from './protocol.ts';
+import type { LuaKeys } from './template.ts';
 
 const V1_RESERVATION_MS = 400;
 const MAX_SCANNED_ENTRIES = 1_000;

@@ -15,7 +15,7 @@ import {
   joinLegacyQueue,
   legacyEntry,
   wakeLegacyWaiter,
-} from './legacy-queue.js';
+} from './legacy-queue.ts';
 import {
   MAX_URGENCY,
   ONLY_JOINS,
@@ -23,8 +23,8 @@ import {
   RELEASED_TO_POLLERS,
   REMOTE_CHANNEL_PREFIX,
   RESERVATION_MS,
-} from './protocol.js';
-import type { LuaKeys } from './template.js';
+} from './protocol.ts';
+import type { LuaKeys } from './template.ts';
 
 /** How long all clients poll after other code held the lock. */
 const FOREIGN_HOLDER_MS = 60_000;

@@ -2,9 +2,9 @@
  * Lua for the receipt of a release: a short-lived key by which a resent release knows that its first run freed the lock.
  * Where an ACL or the server refuses the receipt, `pcall` lets the release go on without one.
  */
-import { RECEIPT_INFIX } from '../keys.js';
-import { COMMAND_TIMEOUT_MS } from '../timeout.js';
-import type { KeyLayout } from './template.js';
+import { RECEIPT_INFIX } from '../keys.ts';
+import { COMMAND_TIMEOUT_MS } from '../timeout.ts';
+import type { KeyLayout } from './template.ts';
 
 /** The client deletes the receipt after the reply, and reads no reply after its timeout. */
 const RECEIPT_TTL_MS = 2 * COMMAND_TIMEOUT_MS;

@@ -2,8 +2,8 @@
  * Reads the replies of scripts. After a reconnect, a client can give a command the reply of another: node-redis 5 that of its
  * handshake, Bun that of any pending command. So each command carries an id, and only a reply with that id counts.
  */
-import type { ClientAdapter } from '../clients/adapter.js';
-import { newToken } from '../token.js';
+import type { ClientAdapter } from '../clients/adapter.ts';
+import { newToken } from '../token.ts';
 
 const ID_MARK = '~#';
 /** 48 random bits tell this copy of the package from others on the same connection or proxy. */

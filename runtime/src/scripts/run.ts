@@ -1,12 +1,12 @@
 /** Sends scripts, and falls back to fewer keys where a server refuses the companion keys. */
-import type { ClientAdapter, RedisAdapter, ScriptArgument } from '../clients/adapter.js';
-import { kindOf } from '../clients/error-kinds.js';
-import { redactCommand } from '../clients/redact.js';
-import type { LockTarget } from '../keys.js';
-import { voteOn } from '../quorum.js';
-import { ACQUIRE, NEXT_FENCE, ROTATE } from './index.js';
-import { newCommandId, parseInteger, verifyReply } from './replies.js';
-import type { Script, ScriptName, ScriptTemplate } from './template.js';
+import type { ClientAdapter, RedisAdapter, ScriptArgument } from '../clients/adapter.ts';
+import { kindOf } from '../clients/error-kinds.ts';
+import { redactCommand } from '../clients/redact.ts';
+import type { LockTarget } from '../keys.ts';
+import { voteOn } from '../quorum.ts';
+import { ACQUIRE, NEXT_FENCE, ROTATE } from './index.ts';
+import { newCommandId, parseInteger, verifyReply } from './replies.ts';
+import type { Script, ScriptName, ScriptTemplate } from './template.ts';
 
 /** Nothing was sent. */
 export class ClientClosedError extends Error {

@@ -2,7 +2,7 @@
  * Scripts are generated for each key layout. A script then contains only what its call needs, and names each key as a literal
  * `KEYS[n]`, which Alibaba Cloud's cluster proxy requires.
  */
-import { builtin } from '../node.js';
+import { builtin } from '../node.ts';
 
 /** KEYS holds `count` locks, then as many queues and legacy queues (if any), then as many fence hashes (if any), then a receipt (if any). */
 export interface KeyLayout {

@@ -1,8 +1,8 @@
 /** The parts of pg that are used, as structural types, so that pg stays optional. */
 import type { EventEmitter } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { show, wrongType } from '../arguments.js';
-import { hidesItsMembers } from '../proxies.js';
+import { show, wrongType } from '../arguments.ts';
+import { hidesItsMembers } from '../proxies.ts';
 
 /** Anything that runs a statement with `$1` parameters: a `Pool`, `Client` or `PoolClient` of pg. */
 export interface Queryable {

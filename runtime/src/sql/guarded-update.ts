@@ -1,7 +1,7 @@
 /** An UPDATE that is guarded by a fencing token. */
-import { show, wrongType } from '../arguments.js';
-import { checkQueryable, type Queryable } from './connection.js';
-import { quoteColumn, quoteTable } from './names.js';
+import { show, wrongType } from '../arguments.ts';
+import { checkQueryable, type Queryable } from './connection.ts';
+import { quoteColumn, quoteTable } from './names.ts';
 
 /** The largest value of a bigint column. */
 const LARGEST_FENCE = 2n ** 63n - 1n;

@@ -1,5 +1,5 @@
 /** PostgreSQL writes that stay correct after a lost lock: guarded by a fencing token, or by an idempotency key. */
-export type { ConnectionPool, PooledConnection, Queryable } from './connection.js';
+export type { ConnectionPool, PooledConnection, Queryable } from './connection.ts';
 export {
   fenceColumnSql,
   guardedUpdate,
@@ -8,11 +8,11 @@ export {
   type GuardedUpdate,
   type GuardedUpdateOutcome,
   type SqlStatement,
-} from './guarded-update.js';
+} from './guarded-update.ts';
 export {
   idempotencyTableSql,
   once,
   OnceInProgressError,
   type OnceOptions,
   type OnceOutcome,
-} from './once.js';
+} from './once.ts';

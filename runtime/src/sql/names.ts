@@ -1,5 +1,5 @@
 /** Quotes table and column names as SQL identifiers. */
-import { show, wrongType } from '../arguments.js';
+import { show, wrongType } from '../arguments.ts';
 
 /** PostgreSQL silently truncates longer names, which could then refer to another table or column. */
 const LONGEST_NAME_BYTES = 63;

@@ -1,6 +1,6 @@
 /** Runs work once per idempotency key, in the transaction that records the key. */
-import { checkMs, checkWork, show, wrongType } from '../arguments.js';
-import { showKey } from '../show-key.js';
+import { checkMs, checkWork, show, wrongType } from '../arguments.ts';
+import { showKey } from '../show-key.ts';
 import {
   beginTransaction,
   checkQueryable,
@@ -9,8 +9,8 @@ import {
   type ConnectionPool,
   type PooledConnection,
   type Queryable,
-} from './connection.js';
-import { quoteTable } from './names.js';
+} from './connection.ts';
+import { quoteTable } from './names.ts';
 
 const TABLE = 'idempotency_records';
 const WAIT_MS = 5_000;

@@ -1,9 +1,9 @@
 /** Lets a hand-written test double of a Redis client answer the scripts that release and renew a lock. */
-import { show, wrongType } from '../arguments.js';
-import { ADAPTER } from '../clients/adapter.js';
-import { opaque } from '../clients/opaque.js';
-import { RELEASE, RELEASE_FOREIGN, RENEW, SET_TTL } from '../scripts/index.js';
-import type { ScriptTemplate } from '../scripts/template.js';
+import { show, wrongType } from '../arguments.ts';
+import { ADAPTER } from '../clients/adapter.ts';
+import { opaque } from '../clients/opaque.ts';
+import { RELEASE, RELEASE_FOREIGN, RENEW, SET_TTL } from '../scripts/index.ts';
+import type { ScriptTemplate } from '../scripts/template.ts';
 
 export interface AnswerOptions {
   /** Call the double's `get` first, and leave a key alone unless it holds the token. By default, every token is the owner's. */

@@ -1,6 +1,6 @@
 /** Draws a report as a timeline: which actors believe that they hold the lock, and whose value the key has. */
-import type { ObservedStep, TimelineReport } from './run.js';
-import type { Actor } from './timelines.js';
+import type { ObservedStep, TimelineReport } from './run.ts';
+import type { Actor } from './timelines.ts';
 
 export interface DrawOptions {
   /** What to write beside a step: the command that was sent, the line it was sent from. */

@@ -1,8 +1,8 @@
 /** Pauses a holder until its lease has expired. */
-import { readTtl, writeTtl } from './observer.js';
-import type { RunOptions } from './run.js';
-import { awaitWithin, until, type Time } from './time.js';
-import type { Actor } from './timelines.js';
+import { readTtl, writeTtl } from './observer.ts';
+import type { RunOptions } from './run.ts';
+import { awaitWithin, until, type Time } from './time.ts';
+import type { Actor } from './timelines.ts';
 
 /** How much longer than its TTL a key may live before the timeline gives up on it. */
 const TIMEOUT_MS = 5_000;

@@ -2,7 +2,7 @@
 import { EventEmitter, once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { monotonicMs } from '../node.js';
+import { monotonicMs } from '../node.ts';
 
 /** A proxy in front of a server; see {@link startFaultProxy}. */
 export interface FaultProxy {

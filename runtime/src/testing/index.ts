@@ -1,13 +1,13 @@
 /** Test tools: race timelines for any lock functions, a fault proxy, test servers and `observe`. */
-export * from './deprecated.js';
-export { answerLockScripts, type AnswerOptions } from './doubles.js';
-export { drawTimeline, type DrawOptions } from './draw.js';
-export { startFaultProxy, type FaultProxy, type ReplyControl } from './fault-proxy.js';
-export { InMemoryRedis, type InMemoryRedisOptions } from './memory/index.js';
-export { VirtualClock } from './memory/virtual-clock.js';
-export { ForeignLockError } from './observe/error.js';
-export { observe, type ObserveOptions } from './observe/index.js';
-export type { Observer } from './observer.js';
+export * from './deprecated.ts';
+export { answerLockScripts, type AnswerOptions } from './doubles.ts';
+export { drawTimeline, type DrawOptions } from './draw.ts';
+export { startFaultProxy, type FaultProxy, type ReplyControl } from './fault-proxy.ts';
+export { InMemoryRedis, type InMemoryRedisOptions } from './memory/index.ts';
+export { VirtualClock } from './memory/virtual-clock.ts';
+export { ForeignLockError } from './observe/error.ts';
+export { observe, type ObserveOptions } from './observe/index.ts';
+export type { Observer } from './observer.ts';
 export {
   proveLock,
   type LockFunctions,
@@ -15,20 +15,20 @@ export {
   type ProofOptions,
   type ProofReport,
   type TimelineProof,
-} from './prove.js';
-export { proveModule, type ProveModuleOptions } from './prove-module.js';
+} from './prove.ts';
+export { proveModule, type ProveModuleOptions } from './prove-module.ts';
 export {
   NoRedisServerError,
   startRedisServer,
   type RedisServer,
   type RedisServerOptions,
-} from './redis-server.js';
+} from './redis-server.ts';
 export {
   runTimeline,
   type LockUnderTest,
   type ObservedStep,
   type RunOptions,
   type TimelineReport,
-} from './run.js';
-export { fromSection, functionsOfSection, type Entered, type Section } from './sections.js';
-export { lateReleaseTimeline, timelines, type Actor, type Step, type Timeline } from './timelines.js';
+} from './run.ts';
+export { fromSection, functionsOfSection, type Entered, type Section } from './sections.ts';
+export { lateReleaseTimeline, timelines, type Actor, type Step, type Timeline } from './timelines.ts';

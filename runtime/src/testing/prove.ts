@@ -1,6 +1,6 @@
 /** Runs every applicable timeline against the user's lock functions. */
 import { randomUUID } from 'node:crypto';
-import { checkTtl, show, wrongType } from '../arguments.js';
+import { checkTtl, show, wrongType } from '../arguments.ts';
 import {
   runTimeline,
   UNSEEN,
@@ -9,8 +9,8 @@ import {
   type ObservedStep,
   type RunOptions,
   type TimelineReport,
-} from './run.js';
-import { timelines, type Timeline } from './timelines.js';
+} from './run.ts';
+import { timelines, type Timeline } from './timelines.ts';
 
 /** The functions under test. Each is called as the code that uses the lock calls it. */
 export interface LockFunctions<Handle = unknown> {

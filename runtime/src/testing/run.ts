@@ -1,10 +1,10 @@
 /** Runs a timeline against lock functions and reports what was observed. */
-import { pauseUntilExpired, keepAlive, overtake } from './expiry.js';
-import type { FaultProxy, ReplyControl } from './fault-proxy.js';
-import type { VirtualClock } from './memory/virtual-clock.js';
-import { readTtl, type Observer } from './observer.js';
-import { awaitWithin, timeOf } from './time.js';
-import type { Actor, Step, Timeline } from './timelines.js';
+import { pauseUntilExpired, keepAlive, overtake } from './expiry.ts';
+import type { FaultProxy, ReplyControl } from './fault-proxy.ts';
+import type { VirtualClock } from './memory/virtual-clock.ts';
+import { readTtl, type Observer } from './observer.ts';
+import { awaitWithin, timeOf } from './time.ts';
+import type { Actor, Step, Timeline } from './timelines.ts';
 
 /** The lock functions under test. */
 export interface LockUnderTest<Handle = unknown> {

@@ -1,7 +1,7 @@
 /** Adapts callback-style locks, such as `withLock(key, work)`, to separate acquire and release functions. */
-import type { LockFunctions } from './prove.js';
-import type { LockUnderTest } from './run.js';
-import type { Actor } from './timelines.js';
+import type { LockFunctions } from './prove.ts';
+import type { LockUnderTest } from './run.ts';
+import type { Actor } from './timelines.ts';
 
 /** Runs `work` while holding the lock. */
 export type Section = (work: () => Promise<void>, who: Actor) => Promise<unknown>;

@@ -1,7 +1,7 @@
 /** Real or virtual time for a timeline. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { monotonicMs } from '../node.js';
-import type { VirtualClock } from './memory/virtual-clock.js';
+import { monotonicMs } from '../node.ts';
+import type { VirtualClock } from './memory/virtual-clock.ts';
 
 export interface Time {
   nowMs(): number;

@@ -1,9 +1,9 @@
-import type { CheckedOptions } from '../arguments.js';
-import { ATTEMPT_TIMEOUT_MS, attemptAcquire } from '../attempt.js';
-import type { LockTarget } from '../keys.js';
-import type { Acquisition } from '../lease-state.js';
-import { RecentLocks } from './recent-locks.js';
-import { subscriberOf } from './subscriber.js';
+import type { CheckedOptions } from '../arguments.ts';
+import { ATTEMPT_TIMEOUT_MS, attemptAcquire } from '../attempt.ts';
+import type { LockTarget } from '../keys.ts';
+import type { Acquisition } from '../lease-state.ts';
+import { RecentLocks } from './recent-locks.ts';
+import { subscriberOf } from './subscriber.ts';
 
 const RETRY_WINDOW_MS = 1_000;
 const recentlyBusy = new RecentLocks(RETRY_WINDOW_MS);

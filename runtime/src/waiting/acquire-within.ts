@@ -1,12 +1,12 @@
 /** The wait loop; docs/guarantees.md describes the protocol. */
-import type { CheckedOptions } from '../arguments.js';
-import { ATTEMPT_TIMEOUT_MS, attemptAcquire, isTransient } from '../attempt.js';
-import { LockUnavailableError } from '../errors.js';
-import type { LockTarget } from '../keys.js';
-import type { Acquisition } from '../lease-state.js';
-import { MAX_POLL_MS, yieldedLocks } from './fairness.js';
-import { subscriberOf } from './subscriber.js';
-import type { Wait } from './wait.js';
+import type { CheckedOptions } from '../arguments.ts';
+import { ATTEMPT_TIMEOUT_MS, attemptAcquire, isTransient } from '../attempt.ts';
+import { LockUnavailableError } from '../errors.ts';
+import type { LockTarget } from '../keys.ts';
+import type { Acquisition } from '../lease-state.ts';
+import { MAX_POLL_MS, yieldedLocks } from './fairness.ts';
+import { subscriberOf } from './subscriber.ts';
+import type { Wait } from './wait.ts';
 
 /** Several locks are seldom free together, so their waiter polls faster. */
 const MAX_MULTI_KEY_POLL_MS = 50;

@@ -1,6 +1,6 @@
 /** Heuristics that keep pollers from starving beside clients that are woken. */
-import { monotonicMs } from '../node.js';
-import { RecentLocks } from './recent-locks.js';
+import { monotonicMs } from '../node.ts';
+import { RecentLocks } from './recent-locks.ts';
 
 /** Every waiter polls at least this often, so a lost wake-up never leaves a lock idle for longer. */
 export const MAX_POLL_MS = 200;

@@ -1,5 +1,5 @@
 /** One client's waiters, in arrival order for each lock. Only the first of them sends commands. */
-import type { Wait } from './wait.js';
+import type { Wait } from './wait.ts';
 
 export class LocalWaiters {
   readonly #byLock = new Map<string, Set<Wait>>();

@@ -1,4 +1,4 @@
-import type { RedisAdapter } from '../clients/adapter.js';
+import type { RedisAdapter } from '../clients/adapter.ts';
 
 /** A set of lock keys for each client, whose entries expire. */
 export class RecentLocks {

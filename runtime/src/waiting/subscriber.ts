@@ -1,14 +1,14 @@
 /** Receives wake-ups on one extra connection for each client, which is open while the client has waiters. */
-import type { RedisAdapter, Subscription } from '../clients/adapter.js';
-import type { Timer } from '../clock.js';
-import type { QueueRequest } from '../commands/acquire.js';
-import { getOrCreate } from '../get-or-create.js';
-import { resolveTarget } from '../keys.js';
-import { LEAVE } from '../scripts/index.js';
-import { CHANNEL_PREFIX, REMOTE_CHANNEL_PREFIX } from '../scripts/protocol.js';
-import { runScript } from '../scripts/run.js';
-import { newToken } from '../token.js';
-import { LocalWaiters } from './local-waiters.js';
+import type { RedisAdapter, Subscription } from '../clients/adapter.ts';
+import type { Timer } from '../clock.ts';
+import type { QueueRequest } from '../commands/acquire.ts';
+import { getOrCreate } from '../get-or-create.ts';
+import { resolveTarget } from '../keys.ts';
+import { LEAVE } from '../scripts/index.ts';
+import { CHANNEL_PREFIX, REMOTE_CHANNEL_PREFIX } from '../scripts/protocol.ts';
+import { runScript } from '../scripts/run.ts';
+import { newToken } from '../token.ts';
+import { LocalWaiters } from './local-waiters.ts';
 
 /** How long the connection stays open for the next wait. */
 const IDLE_MS = 5_000;

@@ -1,5 +1,5 @@
 /** One pending acquire: its time limit, and a pause that a wake-up interrupts. */
-import type { Clock } from '../clock.js';
+import type { Clock } from '../clock.ts';
 
 /** A wait that is this late for its next step counts as abandoned. */
 const OVERDUE_MS = 500;

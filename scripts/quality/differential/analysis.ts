@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createProject, type Finding, type Lock } from 'eslint-plugin-lockproof/project';
-import { withClients, type Files } from './seeds.js';
+import { withClients, type Files } from './seeds.ts';
 
 export interface Verdict {
   readonly kind: 'pass' | 'reported' | 'undecided' | 'unlisted';

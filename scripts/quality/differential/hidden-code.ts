@@ -4,9 +4,9 @@
  */
 import { AST_NODE_TYPES } from '@typescript-eslint/utils';
 import type { Node } from 'lockproof-engine/syntax';
-import { drawWith } from '../draw.js';
-import type { Files, Seed } from './seeds.js';
-import { applyEdit, replace, Source } from './source.js';
+import { drawWith } from '../draw.ts';
+import type { Files, Seed } from './seeds.ts';
+import { applyEdit, replace, Source } from './source.ts';
 
 /** Returns the new text of a node, or false if it cannot be hidden in this way. */
 type Disguise = (node: Node, textOf: (part: Node) => string) => string | false;

@@ -1,9 +1,9 @@
 /** Differential testing: edits right programs blindly, and compares Lockproof's verdict on each mutant with what it does on Redis. */
-import { drawWith } from '../draw.js';
-import { analyse, type Verdict } from './analysis.js';
-import { generateMutants, type Mutant } from './mutator/index.js';
-import type { Behaviour, Oracle } from './oracle/index.js';
-import type { Seed } from './seeds.js';
+import { drawWith } from '../draw.ts';
+import { analyse, type Verdict } from './analysis.ts';
+import { generateMutants, type Mutant } from './mutator/index.ts';
+import type { Behaviour, Oracle } from './oracle/index.ts';
+import type { Seed } from './seeds.ts';
 
 export interface Comparison {
   readonly seed: Seed;

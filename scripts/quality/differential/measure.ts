@@ -1,9 +1,9 @@
 /** Runs a large differential test for `npm run quality`, and prints its figures. */
 import { createPatch } from 'diff';
-import { SEED } from '../draw.js';
-import { compareSeed, findDisagreement, type Comparison } from './index.js';
-import { startOracle } from './oracle/index.js';
-import { readSeeds } from './seeds.js';
+import { SEED } from '../draw.ts';
+import { compareSeed, findDisagreement, type Comparison } from './index.ts';
+import { startOracle } from './oracle/index.ts';
+import { readSeeds } from './seeds.ts';
 
 interface Options {
   /** A part of the names of the seeds to use. */

@@ -1,6 +1,6 @@
 /** A headless browser that reaches nothing but the VS Code server. */
 import { chromium, type Browser, type Page } from 'playwright-core';
-import { STEP_TIMEOUT_MS } from './poll.js';
+import { STEP_TIMEOUT_MS } from './poll.ts';
 
 const ARGUMENTS = [
   '--no-sandbox',

@@ -1,6 +1,6 @@
 /** The quick input: where commands, files and places are chosen. */
 import type { Locator, Page } from 'playwright-core';
-import { poll, succeeds } from './poll.js';
+import { poll, succeeds } from './poll.ts';
 
 const WIDGET = '.quick-input-widget:visible';
 

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { STEP_TIMEOUT_MS, poll } from './poll.js';
-import { QUIET_SETTINGS } from './quiet-settings.js';
+import { STEP_TIMEOUT_MS, poll } from './poll.ts';
+import { QUIET_SETTINGS } from './quiet-settings.ts';
 
 export interface VscodeServer {
   readonly url: string;

@@ -4,10 +4,10 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, inject } from 'vitest';
-import type { Places } from '../global-setup.js';
-import { openPage, startBrowser } from './browser.js';
-import { startServer, type ServerOptions, type VscodeServer } from './server.js';
-import { Workbench } from './workbench.js';
+import type { Places } from '../global-setup.ts';
+import { openPage, startBrowser } from './browser.ts';
+import { startServer, type ServerOptions, type VscodeServer } from './server.ts';
+import { Workbench } from './workbench.ts';
 
 export class Vscode {
   readonly #places: Places;

@@ -2,10 +2,10 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { FrameLocator, Locator, Page } from 'playwright-core';
-import type { Places } from '../global-setup.js';
-import { poll, succeeds } from './poll.js';
-import { readProblems, type Problem } from './problems.js';
-import { quickInput, quickInputRow } from './quick-input.js';
+import type { Places } from '../global-setup.ts';
+import { poll, succeeds } from './poll.ts';
+import { readProblems, type Problem } from './problems.ts';
+import { quickInput, quickInputRow } from './quick-input.ts';
 
 const EDITOR = '.editor-group-container.active';
 const MENU_ENTRY = '.action-widget .actionList .monaco-list-row.action';

@@ -1,6 +1,6 @@
 /** Defects that show only when an acquire is seen together with a distant release, listener or error handler. */
 import { expect, test } from 'vitest';
-import { expectMarked, judged, START } from './analyzed.js';
+import { expectMarked, judged, START } from './analyzed.ts';
 
 const around = (release: string): string => `${START}
   export async function weigh(crate) {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { analyze, type Defect, type AnalysisResult } from '../../../eslint-plugin/engine/dist/index.js';
 import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
-import { linkParents } from '../parents.js';
+import { linkParents } from '../parents.ts';
 
 /** What most examples begin with. */
 export const START = `import { randomUUID } from 'node:crypto';

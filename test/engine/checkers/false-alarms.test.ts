@@ -1,6 +1,6 @@
 /** Code that looks wrong and is not. Each false alarm makes a team trust the next report less. */
 import { expect, test } from 'vitest';
-import { expectMarked, judged, START } from './analyzed.js';
+import { expectMarked, judged, START } from './analyzed.ts';
 
 const LOCKS = `${START}
     export const acquireLock = (desk, token) => redis.set('lock:' + desk, token, 'EX', 9, 'NX');

@@ -1,5 +1,5 @@
 /** A correct lock by hand still hears nothing when its lease runs out: the runtime would tell. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 const locked = (token: string, release: string): string => `${START}
   export async function pay(orderId, charge) {

@@ -1,5 +1,5 @@
 /** Locks behind the small helpers that every house has: what they hide from a reader, they must not hide from the linter. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 expectMarked(
   ['blindDelete', 'compareInClient', 'compareThenRenew', 'fixedValue', 'sharedToken', 'uncheckedAcquire'],

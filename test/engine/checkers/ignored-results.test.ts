@@ -1,5 +1,5 @@
 /** When the result of an acquire or a release counts as ignored. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 const underLock = (body: string): string => `${START}
   const unlock = async (key, token) => (await redis.eval(UNLOCK, 1, key, token)) === 1;

@@ -1,6 +1,6 @@
 /** Where a request has to look at a failed renewal. */
 import { describe, expect, test } from 'vitest';
-import { judged, START } from './analyzed.js';
+import { judged, START } from './analyzed.ts';
 
 const renewing = (
   work: string,

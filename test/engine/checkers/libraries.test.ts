@@ -1,5 +1,5 @@
 /** Locks of libraries: each is wrong in its own way, and has its own way of telling. */
-import { expectMarked } from './analyzed.js';
+import { expectMarked } from './analyzed.ts';
 
 const REDLOCK = `
   import Redlock from 'redlock';

@@ -1,5 +1,5 @@
 /** Releases of lock libraries that fail, and libraries with their own way of refusing or releasing. */
-import { expectMarked } from './analyzed.js';
+import { expectMarked } from './analyzed.ts';
 
 const REDLOCK = `
   import Redlock from 'redlock';

@@ -1,5 +1,5 @@
 /** A lock that stays behind makes everybody else wait for its TTL. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 expectMarked(['leavesLocked', 'throwsLocked'], {
   'when the payment is refused, the next try for the order waits 30 seconds': `${START}

@@ -1,5 +1,5 @@
 /** Locks in places where people put them: prototypes, routes, objects that a framework takes apart. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 expectMarked(['blindDelete', 'checkThenSet', 'compareInClient', 'compareThenRenew', 'nonAtomicExpiry'], {
   'callbacks that are bound to their object': `${START}

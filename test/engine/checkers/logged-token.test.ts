@@ -1,6 +1,6 @@
 /** Whoever can read the log can end the lock of a request that is still at work. */
 import { expect, test } from 'vitest';
-import { expectMarked, judged, START } from './analyzed.js';
+import { expectMarked, judged, START } from './analyzed.ts';
 
 const locked = (log: string): string => `${START}
   export async function pay(orderId, charge) {

@@ -1,5 +1,5 @@
 /** What has nothing to do with a lock must not use up the run: a user would not hear of the lock behind it. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 /** More than a run may take. */
 const ENDLESS = `for (const a of 'abcdefghij') for (const b of 'abcdefghij') for (const c of 'abcdefghij')

@@ -1,5 +1,5 @@
 /** The same mistakes, as different teams write them. A miss tells a team that all is well; a false alarm makes it stop listening. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 expectMarked(['fixedValue', 'weakToken', 'blindDelete'], {
   'an object as the value': `${START}

@@ -1,5 +1,5 @@
 /** A lock whose two halves stand apart, in each form that a JavaScript module gives them: both must be seen as one. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 expectMarked(
   [

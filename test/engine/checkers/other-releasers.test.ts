@@ -1,6 +1,6 @@
 /** Code other than the holder's release that changes a lock: shutdown hooks, shared heartbeats and the removal of a stale lock. */
 import { expect, test } from 'vitest';
-import { expectMarked, judged, START } from './analyzed.js';
+import { expectMarked, judged, START } from './analyzed.ts';
 
 /** A correct lock that notes its key while it is held. */
 const holder = (note: string, forget: string): string => `

@@ -1,5 +1,5 @@
 /** A switch that turns an owner check off makes a forced release only if a caller asks for it. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 const BLIND = '// ! blindDelete';
 

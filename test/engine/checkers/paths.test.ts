@@ -1,5 +1,5 @@
 /** What stands before and around a lock must not hide it: a user would be told that all is well. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 expectMarked(['fixedValue', 'blindDelete'], {
   'settings that are read with defaults, before anything else': `${START}

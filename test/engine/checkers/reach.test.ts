@@ -1,5 +1,5 @@
 /** Mistakes that the usual way through a function does not show. If no run gets there, a team is told that all is well. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 const earlyExit = (number: number): string => `
       if (job.step${String(number)} && job.isDone${String(number)}) {

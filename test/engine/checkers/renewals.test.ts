@@ -1,5 +1,5 @@
 /** Renewals that go on too long, and work that never asks whether its lock is still there. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 const exported = (beat: string, stop = ''): string => `${START}
   export async function exportAll(key, load) {

@@ -1,6 +1,6 @@
 /** Two requests sell the last seat when the test of the reply lets both in. */
 import { expect, test } from 'vitest';
-import { expectMarked, judged, START } from './analyzed.js';
+import { expectMarked, judged, START } from './analyzed.ts';
 
 const sell = (take: string): string => `${START}
   export async function sell(seat, pay) {

@@ -1,8 +1,8 @@
 /** Each mistake in each shape of a lock, and no report beside it: how a team lays out its code must not decide what it is told. */
 import { describe, expect, test } from 'vitest';
 import type { Defect } from '../../../eslint-plugin/engine/dist/index.js';
-import { isInShare } from '../../support/share.js';
-import { judged, START } from './analyzed.js';
+import { isInShare } from '../../support/share.ts';
+import { judged, START } from './analyzed.ts';
 
 /** Expressions that know `key` and `token`. */
 interface Parts {

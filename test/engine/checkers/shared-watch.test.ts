@@ -1,5 +1,5 @@
 /** Another request's EXEC ends the WATCH, and the DEL takes the lock from its next holder. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 const release = (connect: string, client: string): string => `${START}
   export async function pay(orderId, charge, given) {

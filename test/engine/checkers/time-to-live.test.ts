@@ -1,6 +1,6 @@
 /** A TTL in the wrong unit: the lock is gone before the work begins, or stays for hours after a crash. */
 import { expect, test } from 'vitest';
-import { expectMarked, judged, START } from './analyzed.js';
+import { expectMarked, judged, START } from './analyzed.ts';
 
 const locked = (take: string): string => `${START}
   const TTL = 30;

@@ -1,5 +1,5 @@
 /** A TTL whose name is in minutes or hours. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 const lockFor = (declaration: string, ttl: string, marker = ''): string => `${START}
   const ${declaration};

@@ -1,6 +1,6 @@
 /** Locks whose acquire or release stands in an uncommon place, and that must still be recognised. */
 import { expect, test } from 'vitest';
-import { expectMarked, judged, START } from './analyzed.js';
+import { expectMarked, judged, START } from './analyzed.ts';
 
 const withHandle = (acquire: string): string => `${START}
   async function enter(key) { const attempt = () => redis.set(key, randomUUID(), 'EX', 9, 'NX'); ${acquire} }

@@ -1,5 +1,5 @@
 /** A write that comes after the lock was lost overwrites what the next holder wrote. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 const locked = (write: string): string => `${START}
   export async function setStock(sku, units, version, db) {

@@ -1,5 +1,5 @@
 /** Two requests that store the same value can't tell whose lock they delete. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 /** A function with so many conditions that turning each one takes a while. */
 const busy = (name: string): string => `

@@ -1,5 +1,5 @@
 /** Locks that are not a SET NX and a DEL on a key of their own. */
-import { expectMarked, START } from './analyzed.js';
+import { expectMarked, START } from './analyzed.ts';
 
 expectMarked(
   ['missingExpiry', 'nonAtomicExpiry', 'uncheckedAcquire', 'setWithoutNx', 'releaseWithoutAcquire'],

@@ -1,6 +1,6 @@
 /** An acquiring script may write a second key when it refuses. That key is not the lock. */
 import { expect, test } from 'vitest';
-import { judged, START } from './analyzed.js';
+import { judged, START } from './analyzed.ts';
 
 const NOTE = "local last = redis.call('get', KEYS[2]) redis.call('set', KEYS[2], ARGV[1], 'EX', 60)";
 const TAKE = "redis.call('set', KEYS[1], ARGV[1], 'EX', 60)";

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { analyze, type AnalysisResult, type Host } from '../../../eslint-plugin/engine/dist/index.js';
 import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
-import { expectMarked, judged, parse, START } from '../checkers/analyzed.js';
+import { expectMarked, judged, parse, START } from '../checkers/analyzed.ts';
 
 function verdictOf({ locks, undecided, rejected }: AnalysisResult): string {
   const [lock] = [...locks, ...undecided];

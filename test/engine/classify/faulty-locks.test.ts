@@ -1,6 +1,6 @@
 /** A fault is no evidence against a lock, and the owner of a hold may come from anywhere. */
 import { expect, test } from 'vitest';
-import { judged, START } from '../checkers/analyzed.js';
+import { judged, START } from '../checkers/analyzed.ts';
 
 const listDefects = (code: string): string[] =>
   judged(START + code).findings.flatMap(({ defect, confidence }) =>

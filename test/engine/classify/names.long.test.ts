@@ -1,8 +1,8 @@
 /** Behaviour ranks above names, and names match whole words. */
 import { expect, test } from 'vitest';
 import { hasLockWord, isMarkerWord } from '../../../eslint-plugin/engine/dist/knowledge/vocabulary.js';
-import { isInShare } from '../../support/share.js';
-import { judged } from '../checkers/analyzed.js';
+import { isInShare } from '../../support/share.ts';
+import { judged } from '../checkers/analyzed.ts';
 
 /** Ordinary names, among them words that contain a heuristic's word and the heuristics' own words. */
 const NAMES = `

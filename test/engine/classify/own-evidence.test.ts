@@ -1,8 +1,8 @@
 /** A key is judged by what belongs to it: its own commands, the value of its own acquire, its own names, and a store that is Redis. */
 import { describe, expect, test } from 'vitest';
 import { BASES, type AnalysisResult } from '../../../eslint-plugin/engine/dist/index.js';
-import { expectMarked, judged, START } from '../checkers/analyzed.js';
-import { analyzeFiles } from '../project.js';
+import { expectMarked, judged, START } from '../checkers/analyzed.ts';
+import { analyzeFiles } from '../project.ts';
 
 const listKeys = ({ locks, undecided }: AnalysisResult): string[] => [
   ...new Set([...locks, ...undecided].map(({ keyState }) => keyState.pattern)),

@@ -3,8 +3,8 @@ import { parse } from 'espree';
 import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
-import { program } from './program.js';
-import { agree, interpret, interpretPaths, startReality, UNKNOWN, type Outcome } from './run-both.js';
+import { program } from './program.ts';
+import { agree, interpret, interpretPaths, startReality, UNKNOWN, type Outcome } from './run-both.ts';
 
 const reality = startReality();
 afterAll(reality.stop);

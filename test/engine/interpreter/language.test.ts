@@ -2,7 +2,7 @@
 import { parse } from '@typescript-eslint/parser';
 import ts from 'typescript';
 import { afterAll, expect, test } from 'vitest';
-import { interpret, startReality, UNKNOWN } from './run-both.js';
+import { interpret, startReality, UNKNOWN } from './run-both.ts';
 
 const reality = startReality();
 afterAll(reality.stop);

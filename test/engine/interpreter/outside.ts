@@ -12,7 +12,7 @@ import {
   type Externals,
 } from '../../../eslint-plugin/engine/dist/interpreter/run.js';
 import { fingerprint, UNDEFINED, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
-import { linkParents } from '../parents.js';
+import { linkParents } from '../parents.ts';
 
 interface Options {
   /** The ways to take at conditions that can't be known. */

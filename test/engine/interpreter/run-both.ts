@@ -16,7 +16,7 @@ import {
 import type { Scope } from '../../../eslint-plugin/engine/dist/interpreter/scope.js';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
 import { constant, UNDEFINED, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
-import { linkParents } from '../parents.js';
+import { linkParents } from '../parents.ts';
 
 /** Stands for what the interpreter can't know. */
 export const UNKNOWN = '¿';

@@ -1,6 +1,6 @@
 /** The work of a request, and the role of its release. */
 import { expect, test } from 'vitest';
-import { judged, START } from '../checkers/analyzed.js';
+import { judged, START } from '../checkers/analyzed.ts';
 
 const ACQUIRE = "if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return;";
 const RELEASE = 'await redis.eval(UNLOCK, 1, key, token)';

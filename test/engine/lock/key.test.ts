@@ -1,7 +1,7 @@
 /** Two keys are the same, different or unknown. */
 import { expect, test } from 'vitest';
 import { bearsOnFix, compareKeys } from '../../../eslint-plugin/engine/dist/index.js';
-import { judged, START } from '../checkers/analyzed.js';
+import { judged, START } from '../checkers/analyzed.ts';
 
 test.each([
   ['order:*', 'order:*', 'same onePattern'],

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { raise, Thrown } from '../../../eslint-plugin/engine/dist/interpreter/flow.js';
 import { constant, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
 import { runScript } from '../../../eslint-plugin/engine/dist/lua/run.js';
-import { ownRedis } from '../../support/redis.js';
+import { ownRedis } from '../../support/redis.ts';
 
 const { redis } = await ownRedis();
 

@@ -1,8 +1,8 @@
 /** The simulated Redis answers as a real one, and keeps the same keys. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
-import { compared, KEYS, programOf, runForReal, simulate, type Step } from './run-both.js';
+import { ownRedis } from '../../support/redis.ts';
+import { compared, KEYS, programOf, runForReal, simulate, type Step } from './run-both.ts';
 
 const { redis } = await ownRedis();
 

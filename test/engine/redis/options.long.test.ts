@@ -7,9 +7,9 @@ import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { clientKinds } from '../../support/clients.js';
-import { servers } from '../../support/topologies.js';
-import { compared, KEYS, programOf, runForReal, runInModel, type Step } from './run-both.js';
+import { clientKinds } from '../../support/clients.ts';
+import { servers } from '../../support/topologies.ts';
+import { compared, KEYS, programOf, runForReal, runInModel, type Step } from './run-both.ts';
 
 async function start(name: keyof typeof servers): Promise<{ url: string; redis: Redis }> {
   const server = await startRedisServer({ binary: servers[name]() });

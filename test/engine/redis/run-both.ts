@@ -7,7 +7,7 @@ import { scanOf } from '../../../eslint-plugin/engine/dist/explore/prescan/scann
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
 import { startRun, execute, createContext } from '../../../eslint-plugin/engine/dist/explore/execute.js';
 import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
-import { linkParents } from '../parents.js';
+import { linkParents } from '../parents.ts';
 
 /** A command with its arguments, or several that run as one. */
 export type Step =

@@ -1,8 +1,8 @@
 /** Lock scripts do the same on the simulated Redis as on a real one, whoever holds the lock. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
-import { compared, programOf, runForReal, simulate, type Step } from './run-both.js';
+import { ownRedis } from '../../support/redis.ts';
+import { compared, programOf, runForReal, simulate, type Step } from './run-both.ts';
 
 const { redis } = await ownRedis();
 

@@ -1,7 +1,7 @@
 /** The function that rolls a hold back may also be the one that its owner calls later, from outside the project. */
 import { describe, expect, test } from 'vitest';
-import { START } from '../project/judge.js';
-import { fixProject } from './fix-project.js';
+import { START } from '../project/judge.ts';
+import { fixProject } from './fix-project.ts';
 
 const ACQUIRE = "redis.set('lock:seat:' + seat, userId, 'EX', 30, 'NX')";
 const BY_SCRIPT = "await redis.eval(UNLOCK, 1, 'lock:seat:' + seat, userId);";

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, onTestFinished, test } from 'vitest';
-import { setUp } from '../project/support.js';
-import { manifest } from './fix-project.js';
+import { setUp } from '../project/support.ts';
+import { manifest } from './fix-project.ts';
 
 const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 

@@ -1,8 +1,8 @@
 /** The repairs around a lock's commands depend on where the lock ends, and on what waits for its renewal. */
 import { groupDefects, type Repair } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
-import { fixProject } from './fix-project.js';
-import { expectRightAdvice } from './golden/advice.js';
+import { fixProject } from './fix-project.ts';
+import { expectRightAdvice } from './golden/advice.ts';
 
 const HEAD = `import { Redis } from 'ioredis';
 import { releaseLease, renewLease } from 'lockproof';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fixProject, manifest, type Files } from './fix-project.js';
+import { fixProject, manifest, type Files } from './fix-project.ts';
 
 const LOCK = `import { Redis } from 'ioredis';
 const redis = new Redis();

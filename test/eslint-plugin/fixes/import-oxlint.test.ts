@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { javascript, typescript, type ImportCase } from './import-cases.js';
+import { javascript, typescript, type ImportCase } from './import-cases.ts';
 
 const oxlint = join(import.meta.dirname, '../../../node_modules/.bin/oxlint');
 const cases = [...javascript, ...typescript];

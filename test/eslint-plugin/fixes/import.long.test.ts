@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import tsParser from '@typescript-eslint/parser';
 import { Linter, type ESLint } from 'eslint';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { javascript, typescript, type ImportCase } from './import-cases.js';
+import { javascript, typescript, type ImportCase } from './import-cases.ts';
 
 const rulePath = join(import.meta.dirname, 'fixtures/import-rule.mjs');
 const { default: plugin } = (await import(pathToFileURL(rulePath).href)) as { default: ESLint.Plugin };

@@ -5,12 +5,12 @@
 import { randomInt } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
-import { fixProject, type Files, type Fixed } from './fix-project.js';
-import { printResult } from './golden/print-result.js';
-import { listNewTypeErrors, type Versions } from './golden/type-errors.js';
-import { isLeader, TRAP_NAMES, traitsWith, writeApplication, type Traits } from './judge/applications.js';
-import { listDifferences } from './judge/scenarios.js';
+import { ownRedis } from '../../support/redis.ts';
+import { fixProject, type Files, type Fixed } from './fix-project.ts';
+import { printResult } from './golden/print-result.ts';
+import { listNewTypeErrors, type Versions } from './golden/type-errors.ts';
+import { isLeader, TRAP_NAMES, traitsWith, writeApplication, type Traits } from './judge/applications.ts';
+import { listDifferences } from './judge/scenarios.ts';
 
 /** Each trap in turn, and further programs without one, so that many fixes are safe. */
 const ROUND = [...TRAP_NAMES, ...Array<'none'>(8).fill('none')];

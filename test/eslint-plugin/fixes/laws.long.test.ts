@@ -10,12 +10,12 @@ import plugin from 'eslint-plugin-lockproof';
 import { createProject, type Finding, type Lock, type Project } from 'eslint-plugin-lockproof/project';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { SEED } from '../../../scripts/quality/draw.js';
-import { isInShare } from '../../support/share.js';
-import { setUp } from '../project/support.js';
-import { isScript, manifest, MAX_ESLINT_RUNS, type Files } from './fix-project.js';
-import { traits, writeProject } from './generator/programs.js';
-import { readCase } from './golden/case-file.js';
+import { SEED } from '../../../scripts/quality/draw.ts';
+import { isInShare } from '../../support/share.ts';
+import { setUp } from '../project/support.ts';
+import { isScript, manifest, MAX_ESLINT_RUNS, type Files } from './fix-project.ts';
+import { traits, writeProject } from './generator/programs.ts';
+import { readCase } from './golden/case-file.ts';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 

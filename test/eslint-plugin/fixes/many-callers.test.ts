@@ -1,6 +1,6 @@
 /** A store has hundreds of callers, so a search that is repeated for each of them never ends. */
 import { expect, test } from 'vitest';
-import { fixProject, manifest } from './fix-project.js';
+import { fixProject, manifest } from './fix-project.ts';
 
 test('fixes a lock through a store whose key builder has two results', async () => {
   const callers = Array.from(

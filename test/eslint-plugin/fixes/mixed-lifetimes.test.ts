@@ -1,6 +1,6 @@
 /** A helper whose callers all outlive their requests is fixed for the longest of their lifetimes. */
 import { expect, test } from 'vitest';
-import { fixProject } from './fix-project.js';
+import { fixProject } from './fix-project.ts';
 
 const HELPER = `import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { createProject } from '../../../eslint-plugin/dist/api/index.js';
 import { chargePlan, withPlanBudget } from '../../../eslint-plugin/dist/fixes/plan/budget.js';
-import { setUp, WRONG } from '../project/support.js';
+import { setUp, WRONG } from '../project/support.ts';
 
 async function planAfter(spentSteps: number) {
   const { root, at } = setUp({ 'dock.js': WRONG });

@@ -3,8 +3,8 @@ import { basename } from 'node:path';
 import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { expect, test } from 'vitest';
-import { recordWork } from '../../support/work.js';
-import { CLIENT, setUp, WRONG } from '../project/support.js';
+import { recordWork } from '../../support/work.ts';
+import { CLIENT, setUp, WRONG } from '../project/support.ts';
 
 const HELPER = `${CLIENT}
   export const lock = async (key, token) => (await redis.set(key, token, 'EX', 9, 'NX')) === 'OK';

@@ -13,9 +13,9 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { V8_FLAGS } from '../../support/v8-flags.js';
-import { fixProject, type Files } from './fix-project.js';
-import { readCase } from './golden/case-file.js';
+import { V8_FLAGS } from '../../support/v8-flags.ts';
+import { fixProject, type Files } from './fix-project.ts';
+import { readCase } from './golden/case-file.ts';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes/tests');
 const MODULES = join(import.meta.dirname, '../../../node_modules');

@@ -3,10 +3,10 @@ import { createRequire } from 'node:module';
 import { compileFunction } from 'node:vm';
 import * as runtime from 'lockproof';
 import { expect, test } from 'vitest';
-import { hear } from '../../support/hear.js';
-import { ownRedis } from '../../support/redis.js';
-import { until } from '../../support/until.js';
-import { fixProject } from './fix-project.js';
+import { hear } from '../../support/hear.ts';
+import { ownRedis } from '../../support/redis.ts';
+import { until } from '../../support/until.ts';
+import { fixProject } from './fix-project.ts';
 
 const { redis } = await ownRedis();
 

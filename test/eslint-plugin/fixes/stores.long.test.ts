@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import type { Redis } from 'ioredis';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
-import { fixProject, type Files } from './fix-project.js';
-import { printResult } from './golden/print-result.js';
-import { listNewTypeErrors, type Versions } from './golden/type-errors.js';
-import { listProjects } from './stores.js';
+import { ownRedis } from '../../support/redis.ts';
+import { fixProject, type Files } from './fix-project.ts';
+import { printResult } from './golden/print-result.ts';
+import { listNewTypeErrors, type Versions } from './golden/type-errors.ts';
+import { listProjects } from './stores.ts';
 
 const MODULES = join(import.meta.dirname, '../../../node_modules');
 const { server, redis } = await ownRedis();

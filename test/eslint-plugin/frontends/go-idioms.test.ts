@@ -1,7 +1,7 @@
 /** The many ways in which Go says the same. Right locks have wrong twins, so that silence is not blindness. */
 import { describe, expect, test } from 'vitest';
-import { lintGo } from './lint-go.js';
-import type { Options } from './lint-package.js';
+import { lintGo } from './lint-go.ts';
+import type { Options } from './lint-package.ts';
 
 const SET_NX = 'rdb.SetNX(ctx, key, token, ttl)';
 const DO_SET = 'conn.Do("SET", key, token, "NX", "PX", 8000)';

@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { readMarkdown } from '../../support/markdown.js';
-import { root } from '../lint.js';
-import { lintGo } from './lint-go.js';
-import { lintJava } from './lint-java.js';
-import { lintPython } from './lint-python.js';
+import { readMarkdown } from '../../support/markdown.ts';
+import { root } from '../lint.ts';
+import { lintGo } from './lint-go.ts';
+import { lintJava } from './lint-java.ts';
+import { lintPython } from './lint-python.ts';
 
 /** @param head what the linter adds above the text */
 function fixGuide(language: string, lint: (text: string) => Linter.LintMessage[], head = ''): string {

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readMarkdown } from '../../support/markdown.js';
-import { root } from '../lint.js';
-import { found, lintJava } from './lint-java.js';
+import { readMarkdown } from '../../support/markdown.ts';
+import { root } from '../lint.ts';
+import { found, lintJava } from './lint-java.ts';
 
 const COMPARES =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";

@@ -1,7 +1,7 @@
 /** The built plugin on a file of the Go package `order`. */
 import type { Linter } from 'eslint';
 import go from 'eslint-plugin-lockproof/go';
-import { lintPackage, shown, type Options } from './lint-package.js';
+import { lintPackage, shown, type Options } from './lint-package.ts';
 
 const inPackage = (body: string): string => `package order\n${body}`;
 

@@ -1,7 +1,7 @@
 /** The built plugin on a Java file: `com/shop/order/OrderService.java`. */
 import type { Linter } from 'eslint';
 import java from 'eslint-plugin-lockproof/java';
-import { lintPackage, shown, type Options } from './lint-package.js';
+import { lintPackage, shown, type Options } from './lint-package.ts';
 
 const inShop = (path: string): string => `com/shop/${path}`;
 

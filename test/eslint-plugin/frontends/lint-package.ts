@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, extname, join } from 'node:path';
 import { Linter } from 'eslint';
 import { onTestFinished } from 'vitest';
-import { plugin } from '../plugin.js';
+import { plugin } from '../plugin.ts';
 
 export interface Options {
   preset?: 'recommended' | 'strict';

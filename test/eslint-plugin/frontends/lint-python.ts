@@ -1,7 +1,7 @@
 /** The built plugin on a Python file: `shop/orders.py`. */
 import type { Linter } from 'eslint';
 import python from 'eslint-plugin-lockproof/python';
-import { lintPackage, shown, type Options } from './lint-package.js';
+import { lintPackage, shown, type Options } from './lint-package.ts';
 
 export const lintPython = (text: string, options: Options = {}): Linter.LintMessage[] =>
   lintPackage(python, 'shop/orders.py', text, options);

@@ -1,11 +1,11 @@
 /** Idioms that lowering must not hide, annotations, and syntax errors. */
 import { describe, expect, test } from 'vitest';
-import { lintGo } from './lint-go.js';
-import { lintJava } from './lint-java.js';
-import { lintPython } from './lint-python.js';
-import { goAcquire, goJob } from './programs/go.js';
-import { javaAcquire, javaJob } from './programs/java.js';
-import { pythonAcquire, pythonJob } from './programs/python.js';
+import { lintGo } from './lint-go.ts';
+import { lintJava } from './lint-java.ts';
+import { lintPython } from './lint-python.ts';
+import { goAcquire, goJob } from './programs/go.ts';
+import { javaAcquire, javaJob } from './programs/java.ts';
+import { pythonAcquire, pythonJob } from './programs/python.ts';
 
 const ids = (messages: readonly { messageId?: string | undefined; message: string }[]): string[] =>
   messages.map(({ messageId, message }) => messageId ?? message);

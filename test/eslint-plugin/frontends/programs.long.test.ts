@@ -1,9 +1,9 @@
 /** The programs that `test/full/languages.test.ts` compiles and races all get a safe fix. */
 import { describe, expect, test } from 'vitest';
-import { fixProject } from '../fixes/fix-project.js';
-import { GO_PROGRAMS } from './programs/go.js';
-import { JAVA_PROGRAMS } from './programs/java.js';
-import { PYTHON_PROGRAMS } from './programs/python.js';
+import { fixProject } from '../fixes/fix-project.ts';
+import { GO_PROGRAMS } from './programs/go.ts';
+import { JAVA_PROGRAMS } from './programs/java.ts';
+import { PYTHON_PROGRAMS } from './programs/python.ts';
 
 describe.each([
   ['job.go', GO_PROGRAMS],

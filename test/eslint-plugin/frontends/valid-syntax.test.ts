@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { createProject, type FileSummary } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { writeProject } from './lint-package.js';
-import { goAcquire, goJob } from './programs/go.js';
-import { javaAcquire, javaJob } from './programs/java.js';
-import { pythonAcquire, pythonJob } from './programs/python.js';
+import { writeProject } from './lint-package.ts';
+import { goAcquire, goJob } from './programs/go.ts';
+import { javaAcquire, javaJob } from './programs/java.ts';
+import { pythonAcquire, pythonJob } from './programs/python.ts';
 
 const go = (code: string, rest = ''): [string, string] => [
   'job.go',

@@ -1,7 +1,7 @@
 /** `.lua` files through ESLint itself: places, parse errors, comments that configure, odd texts. */
 import { describe, expect, test } from 'vitest';
-import { plugin } from '../plugin.js';
-import { lintFile } from './lint-files.js';
+import { plugin } from '../plugin.ts';
+import { lintFile } from './lint-files.ts';
 
 const NAME = 'redis/release-lock.lua';
 const RULE = 'lockproof/no-unguarded-script';

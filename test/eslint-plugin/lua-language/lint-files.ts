@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ESLint, type Linter } from 'eslint';
-import { plugin } from '../plugin.js';
+import { plugin } from '../plugin.ts';
 
 export interface Linted {
   /** `line:column-endLine:endColumn messageId`, in the order of the file. */

@@ -1,6 +1,6 @@
 /** Scripts that take a lock, alone or beside other sub-commands. */
 import { describe, expect, it } from 'vitest';
-import { summary, type ScriptCase } from './support.js';
+import { summary, type ScriptCase } from './support.ts';
 
 const ACQUIRES: ScriptCase[] = [
   {

@@ -1,6 +1,6 @@
 /** Scripts that delete, extend or set, and are no locks; and checks that this analysis does not understand. */
 import { describe, expect, it } from 'vitest';
-import { summary, type ScriptCase } from './support.js';
+import { summary, type ScriptCase } from './support.ts';
 
 const LOOK_ALIKES: ScriptCase[] = [
   {

@@ -1,6 +1,6 @@
 /** Correct renewals in the spellings that real code uses: each must be seen to compare the owner. */
 import { expect, it } from 'vitest';
-import { summary, type ScriptCase } from './support.js';
+import { summary, type ScriptCase } from './support.ts';
 
 const RENEWALS: ScriptCase[] = [
   {

@@ -1,8 +1,8 @@
 /** A lock gets the same fix beside other locks as it gets alone, however its handler is registered. `SHARE=1` runs all combinations. */
 import { expect, test } from 'vitest';
-import { isInShare } from '../../support/share.js';
-import { fixProject, manifest } from '../fixes/fix-project.js';
-import { HOSTS } from './hosts.js';
+import { isInShare } from '../../support/share.ts';
+import { fixProject, manifest } from '../fixes/fix-project.ts';
+import { HOSTS } from './hosts.ts';
 
 const HEAD = `import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';

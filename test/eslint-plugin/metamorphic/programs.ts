@@ -1,8 +1,8 @@
 /** The JavaScript and TypeScript fixtures of the other tests, each as a project. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isScript, type Files } from '../fixes/fix-project.js';
-import { readCase } from '../fixes/golden/case-file.js';
+import { isScript, type Files } from '../fixes/fix-project.ts';
+import { readCase } from '../fixes/golden/case-file.ts';
 
 export interface Program {
   readonly name: string;

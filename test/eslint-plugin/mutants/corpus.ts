@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readCase } from '../fixes/golden/case-file.js';
+import { readCase } from '../fixes/golden/case-file.ts';
 
 export type Files = Readonly<Record<string, string>>;
 

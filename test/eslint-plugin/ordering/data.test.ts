@@ -1,6 +1,6 @@
 /** Reads, writes and commits in the wrong order around a correct lock. */
 import { expect, test } from 'vitest';
-import { expectReports, handler, openProgram } from './support.js';
+import { expectReports, handler, openProgram } from './support.ts';
 
 expectReports('no-release-before-commit', {
   Prisma: `

@@ -1,8 +1,8 @@
 /** The ordering checks in Go, Java and Python. `«wrong¦right»` marks where a faulty program differs from its twin. */
 import { describe, expect, test } from 'vitest';
-import { lintGoWithContexts as lintGo } from '../frontends/lint-go.js';
-import { lintJava } from '../frontends/lint-java.js';
-import { lintPython } from '../frontends/lint-python.js';
+import { lintGoWithContexts as lintGo } from '../frontends/lint-go.ts';
+import { lintJava } from '../frontends/lint-java.ts';
+import { lintPython } from '../frontends/lint-python.ts';
 
 type Case = readonly [name: string, messageId: string, code: string];
 

@@ -1,7 +1,7 @@
 /** Keys, nesting, releases, TTLs and scripts that keep a lock from doing its job. */
 import { expect, test } from 'vitest';
-import { setUp } from '../project/support.js';
-import { expectReports, handler, openProgram } from './support.js';
+import { setUp } from '../project/support.ts';
+import { expectReports, handler, openProgram } from './support.ts';
 
 expectReports('require-shared-key', {
   'a UUID': `

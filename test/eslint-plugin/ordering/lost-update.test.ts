@@ -2,9 +2,9 @@
 import { pathToFileURL } from 'node:url';
 import { createLocks, type Locks } from 'lockproof';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { startPostgresServer } from '../../support/postgres-server.js';
-import { ownRedis } from '../../support/redis.js';
-import { setUp } from '../project/support.js';
+import { startPostgresServer } from '../../support/postgres-server.ts';
+import { ownRedis } from '../../support/redis.ts';
+import { setUp } from '../project/support.ts';
 
 const [{ redis }, postgres] = await Promise.all([ownRedis(), startPostgresServer()]);
 const pool = postgres.openPool(3);

@@ -1,7 +1,7 @@
 /** Work that deletes keys by a pattern, and with them its own lock. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from '../project/support.js';
-import { expectReports } from './support.js';
+import { CLIENT, setUp } from '../project/support.ts';
+import { expectReports } from './support.ts';
 
 const purging = (purge: string): string => `
   const all = 'wallet:*:' + id;

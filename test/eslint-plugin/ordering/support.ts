@@ -1,7 +1,7 @@
 /** Runs one program under every kind of lock. A `// ! messageId` comment marks each line that is reported. */
 import type { HostConfig } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
-import { setUp } from '../project/support.js';
+import { setUp } from '../project/support.ts';
 
 const IMPORTS = `import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';

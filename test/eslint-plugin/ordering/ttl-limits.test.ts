@@ -1,7 +1,7 @@
 /** TTLs that Redis refuses, and TTLs beside the time limit of a serverless route. */
 import { describe, expect, test } from 'vitest';
-import { CLIENT, setUp } from '../project/support.js';
-import { expectReports } from './support.js';
+import { CLIENT, setUp } from '../project/support.ts';
+import { expectReports } from './support.ts';
 
 const REFUSED = '// ! refusedTtl';
 

@@ -1,7 +1,7 @@
 /** Locks that stay held although their function has a release. */
 import { describe, expect, test } from 'vitest';
-import { CLIENT, setUp } from '../project/support.js';
-import { expectReports } from './support.js';
+import { CLIENT, setUp } from '../project/support.ts';
+import { expectReports } from './support.ts';
 
 const ABANDONED = '// ! abandonedWait';
 

@@ -1,5 +1,5 @@
 /** A release that a failure skips is reported at the acquire, however a request waits for the lock or gives up. */
-import { expectReports } from './support.js';
+import { expectReports } from './support.ts';
 
 const LEAKS = '// ! throwsLocked';
 

@@ -4,9 +4,9 @@ import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import go from 'eslint-plugin-lockproof/go';
 import java from 'eslint-plugin-lockproof/java';
-import { root } from '../lint.js';
-import { plugin } from '../plugin.js';
-import type { Block } from './page.js';
+import { root } from '../lint.ts';
+import { plugin } from '../plugin.ts';
+import type { Block } from './page.ts';
 
 const linter = new Linter({ cwd: root });
 

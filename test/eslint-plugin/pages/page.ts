@@ -1,8 +1,8 @@
 /** A rule's page as data: its headings and its code blocks, with what their fences claim. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readMarkdown, type Fence } from '../../support/markdown.js';
-import { root } from '../lint.js';
+import { readMarkdown, type Fence } from '../../support/markdown.ts';
+import { root } from '../lint.ts';
 
 const FOLDER = join(root, 'eslint-plugin/docs/rules');
 

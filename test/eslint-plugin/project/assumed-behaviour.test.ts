@@ -1,6 +1,6 @@
 /** For each assumption about a lock's behaviour, a project whose own code shows it to be false. No such lock may pass. */
 import { describe } from 'vitest';
-import { judgeEach, START, type Files } from './judge.js';
+import { judgeEach, START, type Files } from './judge.ts';
 
 const TAKE = "await redis.set(key, token, 'PX', 8000, 'NX')";
 const GUARD = `if (!(${TAKE})) return;`;

@@ -1,5 +1,5 @@
 /** A correct lock helper without a lock word, and a caller that misuses it. */
-import { CLIENT, setUp } from './support.js';
+import { CLIENT, setUp } from './support.ts';
 
 export const COMPARE = `"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0"`;
 

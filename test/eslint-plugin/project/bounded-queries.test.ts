@@ -2,10 +2,10 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { lint } from '../lint.js';
-import type { Files } from './judge.js';
-import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.js';
-import { TANGLES, times } from './tangles.js';
+import { lint } from '../lint.ts';
+import type { Files } from './judge.ts';
+import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.ts';
+import { TANGLES, times } from './tangles.ts';
 
 /** Analyses a project with one wrong lock, and plans its fix. */
 async function countSteps(files: Files): Promise<number> {

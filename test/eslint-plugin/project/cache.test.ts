@@ -8,7 +8,7 @@ import { markRead } from 'lockproof-engine/reads';
 import { once } from '../../../eslint-plugin/dist/support/once.js';
 import { Cache } from '../../../eslint-plugin/dist/workspace/cache.js';
 import { Inputs } from '../../../eslint-plugin/dist/workspace/inputs.js';
-import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
+import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
 
 const owner = (value: string): string => `export function ownerId() { return ${value}; }`;
 const FILES = {

@@ -1,6 +1,6 @@
 /** A file that receives its lock helper is selected by its text, whatever else its `finally` block holds. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.js';
+import { CLIENT, setUp } from './support.ts';
 
 const GATE = `${CLIENT}import { unload } from './unload.js';
 export class Gate {

@@ -4,11 +4,11 @@ import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import type { ESLint } from 'eslint';
 import { expect, test } from 'vitest';
-import { ESLINT } from '../../runtime/cli/lockproof.js';
-import { LINTER, project } from '../../runtime/cli/project.js';
-import { isInShare } from '../../support/share.js';
-import { isScript, manifest } from '../fixes/fix-project.js';
-import { readCase } from '../fixes/golden/case-file.js';
+import { ESLINT } from '../../runtime/cli/lockproof.ts';
+import { LINTER, project } from '../../runtime/cli/project.ts';
+import { isInShare } from '../../support/share.ts';
+import { isScript, manifest } from '../fixes/fix-project.ts';
+import { readCase } from '../fixes/golden/case-file.ts';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 

@@ -1,6 +1,6 @@
 /** A call that fails in a `finally`, before the release, is an exit. */
 import { describe } from 'vitest';
-import { ACQUIRE, judgeEach, project, type Files } from './judge.js';
+import { ACQUIRE, judgeEach, project, type Files } from './judge.ts';
 
 const TIDY = `import { rm } from 'node:fs/promises';
 export async function tidy(id) { await rm(id); }

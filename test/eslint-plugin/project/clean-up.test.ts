@@ -1,6 +1,6 @@
 /** The handler of a promise cleans up as a clause does. */
 import { expect, test } from 'vitest';
-import { judge, project, WORK } from './judge.js';
+import { judge, project, WORK } from './judge.ts';
 
 test.each([WORK, 'await load(id).finally(() => free(key, token));'])(
   'a failure before `%s` is a leak',

@@ -3,8 +3,8 @@ import { Ajv } from 'ajv';
 import { Linter } from 'eslint';
 import { buildConfigSchema, ConfigError } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { plugin } from '../plugin.js';
-import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
+import { plugin } from '../plugin.ts';
+import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
 
 const RULE = 'lockproof/no-blind-release';
 const BLIND = ['error blindDelete'];

@@ -1,7 +1,7 @@
 /** What a lock's key and token are made of, where they come from an object. */
 import { describe, expect, test } from 'vitest';
-import { reportsEach, START, type Files } from './judge.js';
-import { blindLock, CLIENT, setUp } from './support.js';
+import { reportsEach, START, type Files } from './judge.ts';
+import { blindLock, CLIENT, setUp } from './support.ts';
 
 describe.each([
   ['a method', "keyOf() { return 'dock:lock:' + this.name; }", 'this.keyOf()'],

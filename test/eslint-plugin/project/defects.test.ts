@@ -2,7 +2,7 @@
 import { basename, join } from 'node:path';
 import { createProject, groupDefects, type Defect, type Lock } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { writeProject } from '../frontends/lint-package.js';
+import { writeProject } from '../frontends/lint-package.ts';
 
 async function analyze(
   files: Readonly<Record<string, string>>,

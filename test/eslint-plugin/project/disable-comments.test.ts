@@ -1,8 +1,8 @@
 /** Lockproof's own disable comments in every language, and fixes near disabled findings. */
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { plugin } from '../plugin.js';
-import { CLIENT, setUp } from './support.js';
+import { plugin } from '../plugin.ts';
+import { CLIENT, setUp } from './support.ts';
 
 const DISABLE = 'lockproof-disable-next-line no-blind-release';
 

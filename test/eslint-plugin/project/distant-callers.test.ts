@@ -1,7 +1,7 @@
 /** The faults of a critical section are injected in its own file. A caller repeats them only for what it supplies. */
 import { expect, test } from 'vitest';
-import { recordWork } from '../../support/work.js';
-import { CLIENT, setUp } from './support.js';
+import { recordWork } from '../../support/work.ts';
+import { CLIENT, setUp } from './support.ts';
 
 const MUTEX = `${CLIENT}
 const RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";

@@ -6,10 +6,10 @@ import { createProject, parse, type Project } from 'eslint-plugin-lockproof/proj
 import { expect, test } from 'vitest';
 import { listParts, membersIn } from '../../../eslint-plugin/dist/frontends/parse/parts.js';
 import { loadVisitorKeys } from '../../../eslint-plugin/dist/frontends/parse/source-code.js';
-import { draw } from '../../../scripts/quality/draw.js';
-import { isInShare } from '../../support/share.js';
-import { listPrograms } from '../metamorphic/programs.js';
-import { setUp } from './support.js';
+import { draw } from '../../../scripts/quality/draw.ts';
+import { isInShare } from '../../support/share.ts';
+import { listPrograms } from '../metamorphic/programs.ts';
+import { setUp } from './support.ts';
 
 const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
 

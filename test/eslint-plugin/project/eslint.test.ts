@@ -3,11 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { MUTEX, mutexCaller } from '../../extension/support/samples.js';
-import { ESLINT, ORDERED_ENV } from '../../runtime/cli/lockproof.js';
-import { lint, root as repository, type LintOptions } from '../lint.js';
-import { plugin } from '../plugin.js';
-import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
+import { MUTEX, mutexCaller } from '../../extension/support/samples.ts';
+import { ESLINT, ORDERED_ENV } from '../../runtime/cli/lockproof.ts';
+import { lint, root as repository, type LintOptions } from '../lint.ts';
+import { plugin } from '../plugin.ts';
+import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
 
 function setUpEslint(files: Readonly<Record<string, string>>, options: LintOptions = {}) {
   const project = setUp({ 'package.json': '{ "private": true, "type": "module" }', ...files });

@@ -1,7 +1,7 @@
 /** A lock whose violation rests on no guess is wrong, and not undecided. */
 import { describe, expect, test } from 'vitest';
-import { ACQUIRE, HELPERS, judgeEach, project, WORK, type Files } from './judge.js';
-import { setUp } from './support.js';
+import { ACQUIRE, HELPERS, judgeEach, project, WORK, type Files } from './judge.ts';
+import { setUp } from './support.ts';
 
 async function listFindings(files: Files) {
   const { locks, place } = setUp(files);

@@ -1,6 +1,6 @@
 /** A lock without a release is checked for what it does when Redis fails. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.js';
+import { CLIENT, setUp } from './support.ts';
 
 const caught = (key: string, fallback: string): string => `
   if (!(await redis.set('${key}', '1', 'EX', 120, 'NX').catch(() => ${fallback}))) return;`;

@@ -3,7 +3,7 @@ import { symlinkSync } from 'node:fs';
 import tsParser from '@typescript-eslint/parser';
 import { encode, MAX_FILE_BYTES, parse } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { blindLock, setUp, WRONG } from './support.js';
+import { blindLock, setUp, WRONG } from './support.ts';
 
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const COMMONJS = `const redis = new (require('ioredis'))();\n${blindLock().replace('export', 'exports.load =')};`;

@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ESLINT, ORDERED_ENV } from '../../runtime/cli/lockproof.js';
-import { LINTER, project } from '../../runtime/cli/project.js';
-import { fixProject, manifest } from '../fixes/fix-project.js';
-import { readCase } from '../fixes/golden/case-file.js';
+import { ESLINT, ORDERED_ENV } from '../../runtime/cli/lockproof.ts';
+import { LINTER, project } from '../../runtime/cli/project.ts';
+import { fixProject, manifest } from '../fixes/fix-project.ts';
+import { readCase } from '../fixes/golden/case-file.ts';
 
 const CONFIG =
   "import plugin from 'eslint-plugin-lockproof';\nexport default [plugin.configs.typescript, plugin.configs.recommended];";

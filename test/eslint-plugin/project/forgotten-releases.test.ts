@@ -1,6 +1,6 @@
 /** Requests that never release their lock, each beside a twin that does, or whose key is meant to expire. */
 import { describe } from 'vitest';
-import { ACQUIRE, HELPERS, judgeEach, project, reportsEach, START, type Files } from './judge.js';
+import { ACQUIRE, HELPERS, judgeEach, project, reportsEach, START, type Files } from './judge.ts';
 
 const REDLOCK = `${START}import Redlock from 'redlock'; const redlock = new Redlock([redis]);\n`;
 const TAKE = "redlock.acquire(['dock:lock:' + id], 8000)";

@@ -1,6 +1,6 @@
 /** A violation that rests on a guess names that guess and its line. Its twin, in which every fact is exact, is a finding. */
 import { describe } from 'vitest';
-import { ACQUIRE, HELPERS, judgeEach, project, reportsEach, START, WORK } from './judge.js';
+import { ACQUIRE, HELPERS, judgeEach, project, reportsEach, START, WORK } from './judge.ts';
 
 const NAMES = "const key = 'dock:lock:' + id, token = crypto.randomUUID();";
 const IMPORTS = `import * as kit from 'kit'; import to from 'await-to-js'; import retry from 'p-retry'; import reflect from 'p-reflect';`;

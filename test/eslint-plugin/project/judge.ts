@@ -1,6 +1,6 @@
 /** A right lock to vary, and its table of obligations as one line. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.js';
+import { CLIENT, setUp } from './support.ts';
 
 export type Files = Readonly<Record<string, string>>;
 

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { setUp } from './support.js';
+import { setUp } from './support.ts';
 
 function readProject(path: string): { expected: string; files: Record<string, string> } {
   const [header = '', ...sections] = readFileSync(path, 'utf8').split(/^(?=-- \S+ --$)/m);

@@ -1,7 +1,7 @@
 /** Lock records: every use of a key in the repository, or a gap where one cannot be explained. */
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.js';
+import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.ts';
 
 const KEY = '`dock:lock:${id}`';
 const using = (code: string, name = 'show'): string => `${CLIENT}export const ${name} = (id) => ${code};`;

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { BASES } from 'lockproof-engine';
 import { describe, expect, test } from 'vitest';
-import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK, type Files } from './judge.js';
-import { setUp } from './support.js';
+import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK, type Files } from './judge.ts';
+import { setUp } from './support.ts';
 
 const FREE = 'await free(key, token);';
 

@@ -1,6 +1,6 @@
 /** Right and wrong locks that differ in one detail. */
 import { describe } from 'vitest';
-import { HELPERS, reportsEach, START } from './judge.js';
+import { HELPERS, reportsEach, START } from './judge.ts';
 
 describe('a late winner that cleans up as a loser does', () => {
   const acquiring = (test: string, cleanUp = '') => ({

@@ -1,7 +1,7 @@
 /** Each of a lock's five obligations is shown, assumed, refuted or not shown, and only a lock without the last two passes. */
 import { describe, expect, test } from 'vitest';
-import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK, type Files } from './judge.js';
-import { CLIENT, setUp } from './support.js';
+import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK, type Files } from './judge.ts';
+import { CLIENT, setUp } from './support.ts';
 
 test('a well-formed lock shows all five, each by a run', async () => {
   const [lock] = await setUp(project()).locks();

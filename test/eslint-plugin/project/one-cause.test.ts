@@ -1,9 +1,9 @@
 /** A fault that lies wholly in a helper is reported there, once. One that its author has decided on is left to `strict`. */
 import { describe, expect, test } from 'vitest';
-import { check } from '../../runtime/cli/lockproof.js';
-import { lint } from '../lint.js';
-import { HELPERS, project, WORK } from './judge.js';
-import { CLIENT, setUp } from './support.js';
+import { check } from '../../runtime/cli/lockproof.ts';
+import { lint } from '../lint.ts';
+import { HELPERS, project, WORK } from './judge.ts';
+import { CLIENT, setUp } from './support.ts';
 
 const SET = "redis.set(key, token, 'PX', ttl, 'NX')";
 const ACQUIRE = `if (!(await ${SET})) return;`;

@@ -1,6 +1,6 @@
 /** A finding needs the lock's own key. Each group has look-alikes that stay silent, and a lock that is still reported. */
 import { describe } from 'vitest';
-import { reportsEach, START } from './judge.js';
+import { reportsEach, START } from './judge.ts';
 
 describe('a handler that the acquire registers', () => {
   const connecting = (setUp: string) => ({

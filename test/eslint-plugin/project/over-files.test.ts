@@ -4,7 +4,7 @@ import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { repairOverFiles } from 'eslint-plugin-lockproof/over-files';
 import { assert, expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.js';
+import { CLIENT, setUp } from './support.ts';
 
 const HELPER = `${CLIENT}export async function acquire(key) { return (await redis.set(key, '1', 'EX', 5, 'NX')) === 'OK'; }
 export async function release(key) { await redis.del(key); }

@@ -1,7 +1,7 @@
 /** A lock that is taken beside its helper stays listed when another file uses that helper too. */
 import { expect, test } from 'vitest';
-import { HELPERS, project, WORK } from './judge.js';
-import { setUp } from './support.js';
+import { HELPERS, project, WORK } from './judge.ts';
+import { setUp } from './support.ts';
 
 const TESTED = 'if (!(await take(key, token))) return;';
 const UNREAD = 'insist(await take(key, token));';

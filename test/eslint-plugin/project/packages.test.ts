@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { installedMajor, moduleTypeOf } from '../../../eslint-plugin/dist/workspace/packages.js';
-import { untilFileClockTicks } from '../../support/file-clock.js';
+import { untilFileClockTicks } from '../../support/file-clock.ts';
 
 let folder: string;
 

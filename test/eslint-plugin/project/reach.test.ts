@@ -1,7 +1,7 @@
 /** A lock is reached through imports, whatever words its caller contains. */
 import { describe, expect, test } from 'vitest';
-import { BERTHS, COMPARE, leak, rulesOf } from './berths.js';
-import { CLIENT, setUp } from './support.js';
+import { BERTHS, COMPARE, leak, rulesOf } from './berths.ts';
+import { CLIENT, setUp } from './support.ts';
 
 describe('a caller without a lock word', () => {
   const layers = Object.fromEntries(

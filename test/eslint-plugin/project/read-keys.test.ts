@@ -1,8 +1,8 @@
 /** A lock has the key that the project spells, however far from the command that is. */
 import { describe, expect, test } from 'vitest';
-import { recordWork, sumWork } from '../../support/work.js';
-import type { Files } from './judge.js';
-import { blindLock, CLIENT, setUp } from './support.js';
+import { recordWork, sumWork } from '../../support/work.ts';
+import type { Files } from './judge.ts';
+import { blindLock, CLIENT, setUp } from './support.ts';
 
 const hasKeysEach = (cases: Readonly<Record<string, readonly [Files, ...(string | null)[]]>>): void => {
   test.each(Object.entries(cases))('%s', async (_, [files, ...patterns]) => {

@@ -1,7 +1,7 @@
 /** A call on an object that a run knows nothing about is resolved by types and wiring, whatever words it contains. */
 import { describe, expect, test } from 'vitest';
-import { BERTHS, COMPARE, leak, rulesOf } from './berths.js';
-import { CLIENT, setUp } from './support.js';
+import { BERTHS, COMPARE, leak, rulesOf } from './berths.ts';
+import { CLIENT, setUp } from './support.ts';
 
 describe('an unknown receiver has its declared type', () => {
   const IMPORT = "import { Berths } from './berths';\n";

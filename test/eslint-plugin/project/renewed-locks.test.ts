@@ -1,6 +1,6 @@
 /** A lock that is renewed during its work is not meant to expire, and a leader that never resigns gives its lock to nobody. */
 import { describe } from 'vitest';
-import { judgeEach, START, type Files } from './judge.js';
+import { judgeEach, START, type Files } from './judge.ts';
 
 const HEAD = `${START}const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 8000) end return 0";`;
 

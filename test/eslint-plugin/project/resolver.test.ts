@@ -1,6 +1,6 @@
 /** A lock is found only if the import of its acquire resolves. */
 import { expect, test } from 'vitest';
-import { blindLock, CLIENT, setUp } from './support.js';
+import { blindLock, CLIENT, setUp } from './support.ts';
 
 const HELPER = `${CLIENT}export const enter = (key, token) => redis.set(key, token, 'PX', 8000, 'NX');`;
 const paths = { '@/*': ['./lib/src/*'] };

@@ -4,10 +4,10 @@ import timers from 'node:timers';
 import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { MUTEX, mutexCaller } from '../../extension/support/samples.js';
-import { check } from '../../runtime/cli/lockproof.js';
-import { recordWork, sumWork } from '../../support/work.js';
-import { setUp, WRONG } from './support.js';
+import { MUTEX, mutexCaller } from '../../extension/support/samples.ts';
+import { check } from '../../runtime/cli/lockproof.ts';
+import { recordWork, sumWork } from '../../support/work.ts';
+import { setUp, WRONG } from './support.ts';
 
 const FILES = { 'backup.js': mutexCaller('backup'), 'mutex.js': MUTEX, 'sweep.js': mutexCaller('sweep') };
 

@@ -4,8 +4,8 @@ import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { recordWork, sumWork } from '../../support/work.js';
-import { blindLock, CLIENT, setUp, WRONG } from './support.js';
+import { recordWork, sumWork } from '../../support/work.ts';
+import { blindLock, CLIENT, setUp, WRONG } from './support.ts';
 
 test.each([
   [false, 'fills a record', "await redis.multi().hsetnx(id, 'state', 'new').hsetnx(id, 'size', 0).exec();"],

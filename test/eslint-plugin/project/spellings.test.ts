@@ -5,10 +5,10 @@ import { ESLint } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { createProject, type Finding } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { IMPORT, PLAIN, section } from '../../runtime/cli/helper-project.js';
-import { check } from '../../runtime/cli/lockproof.js';
-import { project, WRONG } from '../../runtime/cli/project.js';
-import { manifest } from '../fixes/fix-project.js';
+import { IMPORT, PLAIN, section } from '../../runtime/cli/helper-project.ts';
+import { check } from '../../runtime/cli/lockproof.ts';
+import { project, WRONG } from '../../runtime/cli/project.ts';
+import { manifest } from '../fixes/fix-project.ts';
 
 const caller = (name: string, specifier: string): string =>
   IMPORT.replace('./locks.js', specifier) + section(name);

@@ -4,9 +4,9 @@ import { basename, join } from 'node:path';
 import { createProject, type Project, type ProjectOptions } from 'eslint-plugin-lockproof/project';
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { untilFileClockTicks } from '../../support/file-clock.js';
-import { recordWork, sumWork } from '../../support/work.js';
-import { CHANGED_DECLARATIONS } from './changed-declarations.js';
+import { untilFileClockTicks } from '../../support/file-clock.ts';
+import { recordWork, sumWork } from '../../support/work.ts';
+import { CHANGED_DECLARATIONS } from './changed-declarations.ts';
 import {
   anyChange,
   anyEdit,
@@ -14,8 +14,8 @@ import {
   INITIAL_FILES,
   LAYERED_FILES,
   listSources,
-} from './changing-project.js';
-import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.js';
+} from './changing-project.ts';
+import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.ts';
 
 /** All that `check` prints from. */
 async function check(project: Project, root: string, paths = listSources(root)) {

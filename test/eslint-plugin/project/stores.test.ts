@@ -1,6 +1,6 @@
 /** A command belongs to a lock only if it can reach the lock's store. */
 import { describe } from 'vitest';
-import { reportsEach, START, type Files } from './judge.js';
+import { reportsEach, START, type Files } from './judge.ts';
 
 const SHARED = `${START}export async function ship(id: string) {
   const token = crypto.randomUUID();

@@ -1,7 +1,7 @@
 /** Code that removes keys which it has found in a list or by age is no holder, and says nothing about what those keys are. */
 import { describe, expect, test } from 'vitest';
-import { judgeEach, reportsEach, START, type Files } from './judge.js';
-import { setUp } from './support.js';
+import { judgeEach, reportsEach, START, type Files } from './judge.ts';
+import { setUp } from './support.ts';
 
 const LOCK = `export async function ship(id) {
   const token = crypto.randomUUID();

@@ -1,6 +1,6 @@
 /** A watchdog in another file that only stops its own timer does not stop the work. */
 import { describe } from 'vitest';
-import { judgeEach, START, type Files } from './judge.js';
+import { judgeEach, START, type Files } from './judge.ts';
 
 const RENEW = `"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 8000) end return 0"`;
 const STOP = `{

@@ -1,5 +1,5 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, nodeRedis, tester } from '../tester.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, nodeRedis, tester } from '../tester.ts';
 
 const blind = (line: number, suggestions?: number) => [
   { messageId: 'blindDelete', line, ...(suggestions ? { suggestions } : {}) },

@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { tester } from '../tester.js';
-import { COMPARE_AND_DELETE } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { tester } from '../tester.ts';
+import { COMPARE_AND_DELETE } from './snippets.ts';
 
 const release = (body: string): string => `import { redis } from './redis';
 const UNLOCK = ${COMPARE_AND_DELETE};

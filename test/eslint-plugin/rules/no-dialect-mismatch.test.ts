@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, nodeRedis, tester } from '../tester.js';
-import { inProject } from './projects.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, nodeRedis, tester } from '../tester.ts';
+import { inProject } from './projects.ts';
 
 const REDIS5 = inProject({ redis: '^5.1.0' });
 

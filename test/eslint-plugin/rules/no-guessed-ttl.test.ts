@@ -1,5 +1,5 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, tester } from '../tester.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, tester } from '../tester.ts';
 
 const withTtl = (ttl: string): string =>
   ioredis(

@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { tester } from '../tester.js';
-import { COMPARE_AND_EXTEND, locked } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { tester } from '../tester.ts';
+import { COMPARE_AND_EXTEND, locked } from './snippets.ts';
 
 const returned = (work: string): string => `import Redlock from 'redlock';
 export async function pay(redlock: Redlock, id: string) {

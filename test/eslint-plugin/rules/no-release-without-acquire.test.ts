@@ -1,5 +1,5 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, tester } from '../tester.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, tester } from '../tester.ts';
 
 tester.run('no-release-without-acquire', ruleNamed('no-release-without-acquire'), {
   valid: [

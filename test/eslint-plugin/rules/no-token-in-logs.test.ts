@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { tester } from '../tester.js';
-import { locked } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { tester } from '../tester.ts';
+import { locked } from './snippets.ts';
 
 tester.run('no-token-in-logs', ruleNamed('no-token-in-logs'), {
   valid: [

@@ -1,7 +1,7 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, nodeRedis, tester } from '../tester.js';
-import { inProject } from './projects.js';
-import { acquiring } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, nodeRedis, tester } from '../tester.ts';
+import { inProject } from './projects.ts';
+import { acquiring } from './snippets.ts';
 
 tester.run('no-unchecked-acquire', ruleNamed('no-unchecked-acquire'), {
   valid: [

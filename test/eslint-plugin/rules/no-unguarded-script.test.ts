@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, tester } from '../tester.js';
-import { locked } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, tester } from '../tester.ts';
+import { locked } from './snippets.ts';
 
 tester.run('no-unguarded-script', ruleNamed('no-unguarded-script'), {
   valid: [

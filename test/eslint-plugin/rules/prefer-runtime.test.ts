@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, tester } from '../tester.js';
-import { COMPARE_AND_DELETE, locked } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, tester } from '../tester.ts';
+import { COMPARE_AND_DELETE, locked } from './snippets.ts';
 
 tester.run('prefer-runtime', ruleNamed('prefer-runtime'), {
   valid: [

@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, nodeRedis, tester } from '../tester.js';
-import { acquiring } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, nodeRedis, tester } from '../tester.ts';
+import { acquiring } from './snippets.ts';
 
 /** @param late what is asked once the time in the value is over */
 const endingBy = (late: string): string =>

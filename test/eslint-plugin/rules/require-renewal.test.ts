@@ -2,9 +2,9 @@ import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../lint.js';
-import { plugin } from '../plugin.js';
-import { COMPARE_AND_DELETE } from './snippets.js';
+import { root } from '../lint.ts';
+import { plugin } from '../plugin.ts';
+import { COMPARE_AND_DELETE } from './snippets.ts';
 
 const linter = new Linter({ cwd: root });
 const config = {

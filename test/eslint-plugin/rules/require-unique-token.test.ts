@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { ioredis, nodeRedis, tester } from '../tester.js';
-import { COMPARE_AND_DELETE } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { ioredis, nodeRedis, tester } from '../tester.ts';
+import { COMPARE_AND_DELETE } from './snippets.ts';
 
 /** A lock in one function whose acquire stores `value`. */
 const locked = (value: string, release = 'await redis.del(key);'): string =>

@@ -1,6 +1,6 @@
-import { ruleNamed } from '../plugin.js';
-import { tester } from '../tester.js';
-import { locked } from './snippets.js';
+import { ruleNamed } from '../plugin.ts';
+import { tester } from '../tester.ts';
+import { locked } from './snippets.ts';
 
 tester.run('require-write-guard', ruleNamed('require-write-guard'), {
   valid: [

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { Queue, QueueEvents } from 'bullmq';
-import type { Example } from './example.js';
+import type { Example } from './example.ts';
 
 export const bullmq: Example = {
   name: 'bullmq',

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { destroyGlobalApplicationContext, initializeGlobalApplicationContext } from '@midwayjs/core';
 import type { StockService } from 'example-midway/stock.service.js';
-import type { Example } from './example.js';
+import type { Example } from './example.ts';
 
 export const midway: Example = {
   name: 'midway',

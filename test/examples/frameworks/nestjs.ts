@@ -2,7 +2,7 @@ import { Logger } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { AppModule } from 'example-nestjs/app.module.js';
 import { StockService } from 'example-nestjs/stock.service.js';
-import type { Example } from './example.js';
+import type { Example } from './example.ts';
 
 export const nestjs: Example = {
   name: 'nestjs',

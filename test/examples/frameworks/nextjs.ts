@@ -1,4 +1,4 @@
-import type { Example } from './example.js';
+import type { Example } from './example.ts';
 
 export const nextjs: Example = {
   name: 'nextjs',

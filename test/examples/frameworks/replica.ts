@@ -1,7 +1,7 @@
 /** A replica of the cron example: a process that works every second when it leads. */
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { until } from '../../support/until.js';
+import { until } from '../../support/until.ts';
 
 const MAIN = fileURLToPath(import.meta.resolve('example-cron-leader/main.js'));
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import { fenceColumnSql } from 'lockproof/sql';
-import { startPostgresServer } from '../../support/postgres-server.js';
+import { startPostgresServer } from '../../support/postgres-server.ts';
 
 /** A service that returns the stock count of an item. */
 interface Warehouse {

@@ -27,10 +27,10 @@ import {
   type ProtocolConnection,
   type ShowDocumentParams,
 } from 'vscode-languageserver/node';
-import { StatusNotification, type StatusParams } from '../../../extension/src/protocol/messages.js';
-import type { Settings } from '../../../extension/src/protocol/settings.js';
-import { until } from '../../support/until.js';
-import { OpenDocument } from './open-document.js';
+import { StatusNotification, type StatusParams } from '../../../extension/src/protocol/messages.ts';
+import type { Settings } from '../../../extension/src/protocol/settings.ts';
+import { until } from '../../support/until.ts';
+import { OpenDocument } from './open-document.ts';
 
 export const BUNDLE = resolve(import.meta.dirname, '../../../extension/dist/server.js');
 

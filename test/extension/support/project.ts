@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { installRuntime } from '../../support/installed-runtime.js';
+import { installRuntime } from '../../support/installed-runtime.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const all = join(root, 'test/extension/fixtures');

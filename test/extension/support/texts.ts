@@ -1,5 +1,5 @@
 /** The wrong lock of the project, in other dialects. */
-import { wrongLock } from './project.js';
+import { wrongLock } from './project.ts';
 
 /** The same module in JavaScript. */
 export const wrongLockInJavaScript = wrongLock.replace(

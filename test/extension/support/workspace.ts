@@ -12,9 +12,9 @@ import {
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { EDITOR_LANGUAGES } from '../../../extension/src/protocol/languages.js';
-import { LanguageServer } from './language-server.js';
-import { createProject } from './project.js';
+import { EDITOR_LANGUAGES } from '../../../extension/src/protocol/languages.ts';
+import { LanguageServer } from './language-server.ts';
+import { createProject } from './project.ts';
 
 export async function shareServer(
   options?: Parameters<typeof LanguageServer.start>[1],

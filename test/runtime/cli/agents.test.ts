@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { lockproofHere, root } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { lockproofHere, root } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 test('--format agent prints a line for each finding, with its fix', async () => {
   const wrong = WRONG.replace('set(key', "set('a: b'").replace('del(key', "del('a: b'");

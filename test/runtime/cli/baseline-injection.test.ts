@@ -4,9 +4,9 @@ import { basename, join } from 'node:path';
 import { ESLint, type Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
 import { expect, test } from 'vitest';
-import { CLIENT } from './gate-project.js';
-import { check, checkJson } from './lockproof.js';
-import { LINTER, project } from './project.js';
+import { CLIENT } from './gate-project.ts';
+import { check, checkJson } from './lockproof.ts';
+import { LINTER, project } from './project.ts';
 
 const FILE = 'known.json';
 

@@ -3,11 +3,11 @@
  * each fault with each release, and `SEED=2` makes other choices.
  */
 import { expect, test } from 'vitest';
-import { draw, SEED } from '../../../scripts/quality/draw.js';
-import { FAULTS, writeImport, writeLock, type Fault } from '../../../scripts/surface/faulty-helpers.js';
-import { isInShare } from '../../support/share.js';
-import { FILE, record, RELEASES, writeRecorded } from './baseline-project.js';
-import { check } from './lockproof.js';
+import { draw, SEED } from '../../../scripts/quality/draw.ts';
+import { FAULTS, writeImport, writeLock, type Fault } from '../../../scripts/surface/faulty-helpers.ts';
+import { isInShare } from '../../support/share.ts';
+import { FILE, record, RELEASES, writeRecorded } from './baseline-project.ts';
+import { check } from './lockproof.ts';
 
 const SOURCES = [
   'lib/locks.js',

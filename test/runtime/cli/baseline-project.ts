@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ESLint, type Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
-import { writeProject, type Fault } from '../../../scripts/surface/faulty-helpers.js';
-import { check } from './lockproof.js';
-import { LINTER, project } from './project.js';
+import { writeProject, type Fault } from '../../../scripts/surface/faulty-helpers.ts';
+import { check } from './lockproof.ts';
+import { LINTER, project } from './project.ts';
 
 export const FILE = 'known.json';
 

@@ -2,10 +2,10 @@
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { FILE, record } from './baseline-project.js';
-import { CALLERS, IMPORT, PLAIN, section } from './helper-project.js';
-import { check, checkJson } from './lockproof.js';
-import { WRONG } from './project.js';
+import { FILE, record } from './baseline-project.ts';
+import { CALLERS, IMPORT, PLAIN, section } from './helper-project.ts';
+import { check, checkJson } from './lockproof.ts';
+import { WRONG } from './project.ts';
 
 const inline = (name: string, prefix = name): string =>
   WRONG.replace('run(key, work) {', `${name}(id, work) {\n  const key = '${prefix}:lock:' + id;`);

@@ -2,11 +2,11 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.js';
-import { NEW_LOCK, UNREAD_KEYS } from '../../../scripts/surface/unread-keys.js';
-import { FILE, record, writeRecorded } from './baseline-project.js';
-import { IMPORT, PLAIN } from './helper-project.js';
-import { check, checkJson } from './lockproof.js';
+import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.ts';
+import { NEW_LOCK, UNREAD_KEYS } from '../../../scripts/surface/unread-keys.ts';
+import { FILE, record, writeRecorded } from './baseline-project.ts';
+import { IMPORT, PLAIN } from './helper-project.ts';
+import { check, checkJson } from './lockproof.ts';
 
 async function listFailing(cwd: string, ...parts: string[]): Promise<string[]> {
   const failing: string[] = [];

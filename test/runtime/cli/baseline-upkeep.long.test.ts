@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { format } from 'prettier';
 import { describe, expect, test } from 'vitest';
-import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.js';
-import { FILE, record } from './baseline-project.js';
-import { CLIENT, GATE, GATE_IMPORT, inline, USES } from './gate-project.js';
-import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.js';
-import { check, checkJson } from './lockproof.js';
+import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.ts';
+import { FILE, record } from './baseline-project.ts';
+import { CLIENT, GATE, GATE_IMPORT, inline, USES } from './gate-project.ts';
+import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.ts';
+import { check, checkJson } from './lockproof.ts';
 
 describe('a recorded helper', () => {
   test.each(Object.entries(USES))('fails on a new %s, with one message', async (kind, use) => {

@@ -4,9 +4,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
-import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.js';
-import { check, checkJson, ESLINT } from './lockproof.js';
-import { LINTER, project } from './project.js';
+import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.ts';
+import { check, checkJson, ESLINT } from './lockproof.ts';
+import { LINTER, project } from './project.ts';
 
 type Files = Readonly<Record<string, string>>;
 

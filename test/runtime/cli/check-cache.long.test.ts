@@ -4,11 +4,11 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { anyChange, applyChange, INITIAL_FILES } from '../../eslint-plugin/project/changing-project.js';
-import { blindLock, CLIENT } from '../../eslint-plugin/project/support.js';
-import { recordWork } from '../../support/work.js';
-import { check, ESLINT, lockproofHere } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { anyChange, applyChange, INITIAL_FILES } from '../../eslint-plugin/project/changing-project.ts';
+import { blindLock, CLIENT } from '../../eslint-plugin/project/support.ts';
+import { recordWork } from '../../support/work.ts';
+import { check, ESLINT, lockproofHere } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const CACHE = 'node_modules/.cache/lockproof';
 

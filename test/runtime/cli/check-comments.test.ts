@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { writeProject } from '../../../scripts/surface/faulty-helpers.js';
-import { CALLERS, OPTIONAL } from './helper-project.js';
-import { check, checkJson } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { writeProject } from '../../../scripts/surface/faulty-helpers.ts';
+import { CALLERS, OPTIONAL } from './helper-project.ts';
+import { check, checkJson } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const NEXT = '// lockproof-disable-next-line';
 const aboveRelease = (comment: string): string => WRONG.replace('  try', `${comment}\n  try`);

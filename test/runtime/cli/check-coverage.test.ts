@@ -6,9 +6,9 @@ import { ESLint, type Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
-import { WRONG as WRONG_GO } from '../../support/wrong-go.js';
-import { checkJson, lockproofHere, type CheckJson } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { WRONG as WRONG_GO } from '../../support/wrong-go.ts';
+import { checkJson, lockproofHere, type CheckJson } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const git = (cwd: string, ...args: string[]) =>
   execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args], {

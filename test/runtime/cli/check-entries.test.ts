@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { check, checkJson } from './lockproof.js';
-import { LINTER, project } from './project.js';
+import { check, checkJson } from './lockproof.ts';
+import { LINTER, project } from './project.ts';
 
 const CLIENT = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { WRONG as WRONG_GO } from '../../support/wrong-go.js';
-import { check, checkJson, lockproof } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { WRONG as WRONG_GO } from '../../support/wrong-go.ts';
+import { check, checkJson, lockproof } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const wrongAt = (...names: string[]): Record<string, string> =>
   Object.fromEntries(names.map((name) => [name, WRONG]));

@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test, vi } from 'vitest';
-import { lint } from '../../eslint-plugin/lint.js';
-import { ownRedis } from '../../support/redis.js';
-import { check } from './lockproof.js';
-import { project } from './project.js';
+import { lint } from '../../eslint-plugin/lint.ts';
+import { ownRedis } from '../../support/redis.ts';
+import { check } from './lockproof.ts';
+import { project } from './project.ts';
 
 const { server, redis } = await ownRedis();
 

@@ -13,9 +13,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { replaceFiles } from '../../../runtime/src/cli/replace-files.js';
-import { check, checkJson, lockproof, type CheckJson } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { replaceFiles } from '../../../runtime/src/cli/replace-files.ts';
+import { check, checkJson, lockproof, type CheckJson } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const WITHOUT_RUNTIME = `{
   "name": "shop",

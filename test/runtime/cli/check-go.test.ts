@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { check, type CheckJson } from './lockproof.js';
-import { WRONG as WITH_REQUEST_CONTEXT } from '../../support/wrong-go.js';
+import { check, type CheckJson } from './lockproof.ts';
+import { WRONG as WITH_REQUEST_CONTEXT } from '../../support/wrong-go.ts';
 
 /** A release on the request's context would be a third finding. */
 const WRONG = WITH_REQUEST_CONTEXT.replace('Del(ctx', 'Del(context.Background()');

@@ -2,8 +2,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check, lockproof, root } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { check, lockproof, root } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 test("a line break in a file's name stays inside the hint's line", async () => {
   const name = 'x\n::error::y.js';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkJson, lockproofHere } from './lockproof.js';
+import { checkJson, lockproofHere } from './lockproof.ts';
 
 const JAVA = `package com.shop;
 import org.springframework.data.redis.core.StringRedisTemplate;

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check, checkJson, lockproof, root, type CheckJson } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { check, checkJson, lockproof, root, type CheckJson } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const PASSING = `import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';

@@ -1,8 +1,8 @@
 /** `lockproof check --fix` on a lock that one function takes and another gives back, for callers in other files. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createShop, type Project } from '../../extension/support/project.js';
-import { splitLocks } from '../../extension/support/shop.js';
-import { lockproof } from './lockproof.js';
+import { createShop, type Project } from '../../extension/support/project.ts';
+import { splitLocks } from '../../extension/support/shop.ts';
+import { lockproof } from './lockproof.ts';
 
 let shop: Project;
 beforeEach(() => {

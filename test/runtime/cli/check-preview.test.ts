@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller } from '../../extension/support/samples.js';
-import { recordWork, sumWork } from '../../support/work.js';
-import { check } from './lockproof.js';
-import { project, WRONG } from './project.js';
+import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller } from '../../extension/support/samples.ts';
+import { recordWork, sumWork } from '../../support/work.ts';
+import { check } from './lockproof.ts';
+import { project, WRONG } from './project.ts';
 
 const listAdded = (output: string): string[] =>
   Array.from(output.matchAll(/^ +\+ \| (.*?)…?$/gm), ([, line = '']) => line.trim());

@@ -1,9 +1,9 @@
 /** The facts about the user's code that the steps of a repair depend on: its client, its units, its readers and its callers. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { EXAMPLES } from '../../../eslint-plugin/src/fixes/repairs/examples.js';
-import { check, checkJson } from './lockproof.js';
-import { project, WRONG } from './project.js';
+import { EXAMPLES } from '../../../eslint-plugin/src/fixes/repairs/examples.ts';
+import { check, checkJson } from './lockproof.ts';
+import { project, WRONG } from './project.ts';
 
 const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command, Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
-import { until } from '../../support/until.js';
-import { check, checkJson, type CheckJson } from './lockproof.js';
-import { project, WRONG } from './project.js';
-import { CASES, DEVVIT, KEY, type App, type RepairCase, type Scenario } from './repair-cases.js';
+import { ownRedis } from '../../support/redis.ts';
+import { until } from '../../support/until.ts';
+import { check, checkJson, type CheckJson } from './lockproof.ts';
+import { project, WRONG } from './project.ts';
+import { CASES, DEVVIT, KEY, type App, type RepairCase, type Scenario } from './repair-cases.ts';
 
 const { server, redis } = await ownRedis();
 

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { checkJson } from './lockproof.js';
-import { project } from './project.js';
+import { checkJson } from './lockproof.ts';
+import { project } from './project.ts';
 
 type Files = Record<string, string>;
 

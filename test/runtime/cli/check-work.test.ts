@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { blindLock, CLIENT } from '../../eslint-plugin/project/support.js';
-import { recordResults, recordWork, sumWork } from '../../support/work.js';
-import { check } from './lockproof.js';
-import { project, WRONG } from './project.js';
+import { blindLock, CLIENT } from '../../eslint-plugin/project/support.ts';
+import { recordResults, recordWork, sumWork } from '../../support/work.ts';
+import { check } from './lockproof.ts';
+import { project, WRONG } from './project.ts';
 
 const workOf = (cwd: string, ...args: string[]) =>
   recordWork(() => check(cwd, '--no-cache', '--threads', '1', ...args));

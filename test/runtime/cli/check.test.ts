@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import draft04 from 'ajv-draft-04';
 import formats from 'ajv-formats';
 import { expect, test } from 'vitest';
-import { readSarifSchema } from '../../../scripts/setup/sarif-schema.js';
-import { check, lockproof, lockproofHere, type CheckJson } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { readSarifSchema } from '../../../scripts/setup/sarif-schema.ts';
+import { check, lockproof, lockproofHere, type CheckJson } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const PARSER = ['@typescript-eslint/parser', 'typescript'];
 

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { planJobs } from '../../../runtime/src/cli/init/jobs.js';
-import { findInstallRoot, installingAll } from '../../../runtime/src/cli/project.js';
-import { lockproof } from './lockproof.js';
-import { project } from './project.js';
+import { planJobs } from '../../../runtime/src/cli/init/jobs.ts';
+import { findInstallRoot, installingAll } from '../../../runtime/src/cli/project.ts';
+import { lockproof } from './lockproof.ts';
+import { project } from './project.ts';
 
 type Files = Readonly<Record<string, string | object>>;
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { CALLERS, IMPORT, PLAIN, section } from './helper-project.js';
-import { check, checkJson, ESLINT, lockproofHere } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { CALLERS, IMPORT, PLAIN, section } from './helper-project.ts';
+import { check, checkJson, ESLINT, lockproofHere } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const BASELINE = 'lockproof-baseline.json';
 const CI = "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];\n";

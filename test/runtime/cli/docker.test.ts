@@ -1,8 +1,8 @@
 /** Which Docker builds lack Lockproof's tarball, and the line that mends each. */
 import { join, relative } from 'node:path';
 import { expect, it } from 'vitest';
-import { findDockerFaults } from '../../../runtime/src/cli/docker/faults.js';
-import { project } from './project.js';
+import { findDockerFaults } from '../../../runtime/src/cli/docker/faults.ts';
+import { project } from './project.ts';
 
 const FROM = 'FROM node:22\nWORKDIR /srv\n';
 const COPY = 'COPY vendor/lockproof-*.tgz vendor/';

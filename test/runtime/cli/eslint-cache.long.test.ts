@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { IMPORT, PLAIN, section } from './helper-project.js';
-import { ESLINT, ORDERED_ENV } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { IMPORT, PLAIN, section } from './helper-project.ts';
+import { ESLINT, ORDERED_ENV } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const CONFIG = "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];\n";
 

@@ -10,9 +10,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { replaceFiles } from '../../../runtime/src/cli/replace-files.js';
-import { check, lockproof } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { replaceFiles } from '../../../runtime/src/cli/replace-files.ts';
+import { check, lockproof } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 /** A limit of 2 kB per file stands in for a full disk. A fixed source stays below it, and a baseline or a report does not. */
 const SMALL_DISK = 'ulimit -f 4; exec "$@"';

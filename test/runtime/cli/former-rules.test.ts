@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { Linter } from 'eslint';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
-import { lint } from '../../eslint-plugin/lint.js';
-import { check, checkJson } from './lockproof.js';
-import { LINTER, project } from './project.js';
+import { lint } from '../../eslint-plugin/lint.ts';
+import { check, checkJson } from './lockproof.ts';
+import { LINTER, project } from './project.ts';
 
 const FORMER = 'lockproof/no-blind-release';
 const PRESENT = 'lockproof/no-release-without-acquire';

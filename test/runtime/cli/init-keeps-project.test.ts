@@ -2,12 +2,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { newConfig } from '../../../runtime/src/cli/init/flat.js';
-import { planJobs } from '../../../runtime/src/cli/init/jobs.js';
-import { findInstallObstacle } from '../../../runtime/src/cli/install/manager.js';
-import { replaceFile } from '../../../runtime/src/cli/replace-files.js';
-import { lockproofHere } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { newConfig } from '../../../runtime/src/cli/init/flat.ts';
+import { planJobs } from '../../../runtime/src/cli/init/jobs.ts';
+import { findInstallObstacle } from '../../../runtime/src/cli/install/manager.ts';
+import { replaceFile } from '../../../runtime/src/cli/replace-files.ts';
+import { lockproofHere } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const init = (cwd: string, ...flags: string[]) => lockproofHere(['init', '--yes', ...flags], { cwd });
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');

@@ -3,12 +3,12 @@ import { existsSync, promises, readFileSync, statSync, utimesSync } from 'node:f
 import { join } from 'node:path';
 import { parse } from 'eslint-plugin-lockproof/project';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { apply, listChangedLines } from '../../../runtime/src/cli/init/edits.js';
-import { addToEslintrc } from '../../../runtime/src/cli/init/eslintrc.js';
-import { addToFlat } from '../../../runtime/src/cli/init/flat.js';
-import { exported, type Node } from '../../../runtime/src/cli/init/syntax.js';
-import { lockproof, lockproofHere } from './lockproof.js';
-import { project } from './project.js';
+import { apply, listChangedLines } from '../../../runtime/src/cli/init/edits.ts';
+import { addToEslintrc } from '../../../runtime/src/cli/init/eslintrc.ts';
+import { addToFlat } from '../../../runtime/src/cli/init/flat.ts';
+import { exported, type Node } from '../../../runtime/src/cli/init/syntax.ts';
+import { lockproof, lockproofHere } from './lockproof.ts';
+import { project } from './project.ts';
 
 const PACKAGES = ['eslint', 'eslint-plugin-lockproof', '@typescript-eslint/parser', 'typescript'];
 

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startRedisServer } from 'lockproof/testing';
 import { expect, onTestFinished } from 'vitest';
-import { run } from '../../full/support.js';
-import { project, WRONG } from './project.js';
+import { run } from '../../full/support.ts';
+import { project, WRONG } from './project.ts';
 
 const SERVICE = `import { Redis } from 'ioredis';
 

@@ -4,10 +4,10 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { setFlagsFromString } from 'node:v8';
-import type { toJson } from '../../../runtime/src/cli/check/formats/json.js';
-import { run as runHere } from '../../../runtime/src/cli/run.js';
-import { Terminal } from '../../../runtime/src/cli/terminal.js';
-import { V8_FLAGS } from '../../support/v8-flags.js';
+import type { toJson } from '../../../runtime/src/cli/check/formats/json.ts';
+import { run as runHere } from '../../../runtime/src/cli/run.ts';
+import { Terminal } from '../../../runtime/src/cli/terminal.ts';
+import { V8_FLAGS } from '../../support/v8-flags.ts';
 
 export type CheckJson = ReturnType<typeof toJson>;
 

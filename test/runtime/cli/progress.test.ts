@@ -1,8 +1,8 @@
 /** A plan is synchronous, and may take seconds. */
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { Progress, type Session } from '../../../runtime/src/cli/check/progress.js';
-import { setUp } from '../../eslint-plugin/project/support.js';
+import { Progress, type Session } from '../../../runtime/src/cli/check/progress.ts';
+import { setUp } from '../../eslint-plugin/project/support.ts';
 
 test('the status of a long step counts its seconds', async () => {
   const terminal = { isInteractive: true, progress: vi.fn() };

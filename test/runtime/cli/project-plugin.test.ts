@@ -4,9 +4,9 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { installRuntime } from '../../support/installed-runtime.js';
-import { lockproof, root, type CheckJson } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { installRuntime } from '../../support/installed-runtime.ts';
+import { lockproof, root, type CheckJson } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const MODEL = JSON.stringify(pathToFileURL(join(root, 'eslint-plugin/dist/project.js')).href);
 

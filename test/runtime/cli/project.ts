@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { installRuntime } from '../../support/installed-runtime.js';
-import { root } from './lockproof.js';
+import { installRuntime } from '../../support/installed-runtime.ts';
+import { root } from './lockproof.ts';
 
 export const LINTER = ['eslint', 'eslint-plugin-lockproof'];
 

@@ -3,12 +3,12 @@ import type { ChildProcess } from 'node:child_process';
 import { runInThisContext } from 'node:vm';
 import { startRedisServer } from 'lockproof/testing';
 import { describe, expect, test } from 'vitest';
-import { readSignature } from '../../../runtime/src/cli/prove/signature.js';
-import { ownRedis } from '../../support/redis.js';
-import { until } from '../../support/until.js';
-import { lockproof, lockproofHere, type Run } from './lockproof.js';
-import { project } from './project.js';
-import { usedKeys } from './used-keys.js';
+import { readSignature } from '../../../runtime/src/cli/prove/signature.ts';
+import { ownRedis } from '../../support/redis.ts';
+import { until } from '../../support/until.ts';
+import { lockproof, lockproofHere, type Run } from './lockproof.ts';
+import { project } from './project.ts';
+import { usedKeys } from './used-keys.ts';
 
 const LOCKS = 'test/runtime/cli/fixtures/locks';
 

@@ -12,10 +12,10 @@ import { createCluster } from 'redis-5';
 import { createCluster as createCluster4 } from 'redis-4';
 import { createCluster as createCluster6 } from 'redis';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { startTopology } from '../../support/topologies.js';
-import { lockproof, lockproofHere } from './lockproof.js';
-import { project } from './project.js';
-import { releaseLate, runWatch } from './watched.js';
+import { startTopology } from '../../support/topologies.ts';
+import { lockproof, lockproofHere } from './lockproof.ts';
+import { project } from './project.ts';
+import { releaseLate, runWatch } from './watched.ts';
 
 const [cluster, sentinel] = await Promise.all([startTopology.Cluster(), startTopology.Sentinel()]);
 afterAll(() => Promise.all([cluster.stop(), sentinel.stop()]));

@@ -1,7 +1,7 @@
 /** `lockproof report` prints what a maintainer needs, and nothing that tells whose code it is. */
 import { expect, test } from 'vitest';
-import { lockproofHere } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { lockproofHere } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 const SHOP = `// For ACME only
 import { Redis } from 'ioredis';

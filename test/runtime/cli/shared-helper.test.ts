@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { checkJson } from './lockproof.js';
-import { LINTER, project } from './project.js';
+import { checkJson } from './lockproof.ts';
+import { LINTER, project } from './project.ts';
 
 const CLIENT = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 const widened = (header = ''): string => `${header}

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
-import { Terminal, widthOf, wrapped } from '../../../runtime/src/cli/terminal.js';
+import { Terminal, widthOf, wrapped } from '../../../runtime/src/cli/terminal.ts';
 
 test('a colour terminal gets our styles, and no escape sequence of the user', () => {
   const screen = Object.assign(new PassThrough(), { isTTY: true, hasColors: () => true });

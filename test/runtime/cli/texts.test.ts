@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { LANGUAGES, textsFor } from '../../../runtime/src/cli/texts/index.js';
-import { lockproof, lockproofHere, root } from './lockproof.js';
+import { LANGUAGES, textsFor } from '../../../runtime/src/cli/texts/index.ts';
+import { lockproof, lockproofHere, root } from './lockproof.ts';
 
 /** The texts by their place in the table; a function's source stands for what it says. */
 function sentences(value: unknown, place = ''): Map<string, string> {

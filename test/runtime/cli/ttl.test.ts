@@ -6,8 +6,8 @@ import { createLocks } from 'lockproof';
 import { channelOf } from 'lockproof/events';
 import { InMemoryRedis } from 'lockproof/testing';
 import { expect, test } from 'vitest';
-import { lockproof, lockproofHere } from './lockproof.js';
-import { project } from './project.js';
+import { lockproof, lockproofHere } from './lockproof.ts';
+import { project } from './project.ts';
 
 interface Advice {
   kind: string;

@@ -2,10 +2,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { FILE, record } from './baseline-project.js';
-import { CALLERS, IMPORT, PLAIN, section } from './helper-project.js';
-import { check, checkJson } from './lockproof.js';
-import { LINTER, project, WRONG } from './project.js';
+import { FILE, record } from './baseline-project.ts';
+import { CALLERS, IMPORT, PLAIN, section } from './helper-project.ts';
+import { check, checkJson } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
 
 test.each([[[]], [['--baseline', FILE]]])(
   'with %j, it writes what a first recording would',

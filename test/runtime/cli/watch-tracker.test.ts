@@ -1,10 +1,10 @@
 /** The analysis behind `lockproof watch`, on command sequences with exact timing. */
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import { describe, expect, test } from 'vitest';
-import { compileGlob, toKeyPattern, toSharedPattern } from '../../../runtime/src/cli/redis/key-pattern.js';
-import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.js';
-import { decodeCommand } from '../../../runtime/src/testing/operations.js';
-import { createTracker, type Watched } from './watched.js';
+import { compileGlob, toKeyPattern, toSharedPattern } from '../../../runtime/src/cli/redis/key-pattern.ts';
+import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.ts';
+import { decodeCommand } from '../../../runtime/src/testing/operations.ts';
+import { createTracker, type Watched } from './watched.ts';
 
 const HOSTS = { A: '192.0.2.1:1', B: '192.0.2.2:1', C: '192.0.2.3:1' };
 const ONE_HOST = { A: '192.0.2.1:1', B: '192.0.2.1:2', C: '192.0.2.1:3' };

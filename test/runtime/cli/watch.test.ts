@@ -8,10 +8,10 @@ import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { until } from '../../support/until.js';
-import { lockproof, lockproofHere } from './lockproof.js';
-import { project } from './project.js';
-import { outliveLock, releaseLate, runWatch, watched, type Watched } from './watched.js';
+import { until } from '../../support/until.ts';
+import { lockproof, lockproofHere } from './lockproof.ts';
+import { project } from './project.ts';
+import { outliveLock, releaseLate, runWatch, watched, type Watched } from './watched.ts';
 
 /** What it exports has no types for ES modules. */
 const { default: Redlock } = createRequire(import.meta.url)('redlock') as {

@@ -2,15 +2,15 @@
 import { Redis } from 'ioredis';
 import type { RedisServer } from 'lockproof/testing';
 import { onTestFinished } from 'vitest';
-import { readAddress } from '../../../runtime/src/cli/redis/address.js';
-import { RedisConnection } from '../../../runtime/src/cli/redis/connection.js';
-import type { Finding } from '../../../runtime/src/cli/watch/finding.js';
-import type { Measures } from '../../../runtime/src/cli/watch/measures.js';
-import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.js';
-import { Reporter } from '../../../runtime/src/cli/watch/reporter.js';
-import { Tracker, type TrackerOptions } from '../../../runtime/src/cli/watch/tracker.js';
-import { until } from '../../support/until.js';
-import { lockproofHere, type Run } from './lockproof.js';
+import { readAddress } from '../../../runtime/src/cli/redis/address.ts';
+import { RedisConnection } from '../../../runtime/src/cli/redis/connection.ts';
+import type { Finding } from '../../../runtime/src/cli/watch/finding.ts';
+import type { Measures } from '../../../runtime/src/cli/watch/measures.ts';
+import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.ts';
+import { Reporter } from '../../../runtime/src/cli/watch/reporter.ts';
+import { Tracker, type TrackerOptions } from '../../../runtime/src/cli/watch/tracker.ts';
+import { until } from '../../support/until.ts';
+import { lockproofHere, type Run } from './lockproof.ts';
 
 export interface Traffic {
   /** A client of a program with this name; without one it can't be told from others on this host. */

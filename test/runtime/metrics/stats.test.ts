@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createLocks, LeaseLostError } from 'lockproof';
 import { adviseTtl } from 'lockproof/events';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { until } from '../../support/until.js';
-import { ownRedis } from '../../support/redis.js';
+import { until } from '../../support/until.ts';
+import { ownRedis } from '../../support/redis.ts';
 
 const { redis } = await ownRedis();
 

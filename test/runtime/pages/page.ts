@@ -1,7 +1,7 @@
 /** A page of the runtime, or of an example that uses it, as data: its headings, links and code. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readMarkdown } from '../../support/markdown.js';
+import { readMarkdown } from '../../support/markdown.ts';
 
 export const root = join(import.meta.dirname, '../../..');
 const EXAMPLES = readdirSync(join(root, 'examples'), { withFileTypes: true })

@@ -1,7 +1,7 @@
 /** Type-checks blocks of code as a user's modules beside this package. */
 import { join } from 'node:path';
 import ts from 'typescript';
-import { root, type Block } from './page.js';
+import { root, type Block } from './page.ts';
 
 /** What the pages take for granted: clients, and work of the reader's own. */
 const GIVEN = `

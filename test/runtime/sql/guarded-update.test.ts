@@ -8,8 +8,8 @@ import {
 } from 'lockproof/sql';
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { startPostgresServer, type PostgresServer } from '../../support/postgres-server.js';
-import { until } from '../../support/until.js';
+import { startPostgresServer, type PostgresServer } from '../../support/postgres-server.ts';
+import { until } from '../../support/until.ts';
 
 let server: PostgresServer;
 let pool: pg.Pool;

@@ -6,9 +6,9 @@ import * as sql from 'lockproof/sql';
 import { idempotencyTableSql, once, OnceInProgressError } from 'lockproof/sql';
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { startPostgresServer, type PostgresServer } from '../../support/postgres-server.js';
-import { until } from '../../support/until.js';
-import { forwardEverything } from '../../support/wrappers.js';
+import { startPostgresServer, type PostgresServer } from '../../support/postgres-server.ts';
+import { until } from '../../support/until.ts';
+import { forwardEverything } from '../../support/wrappers.ts';
 
 let server: PostgresServer;
 let pool: pg.Pool;

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { acquireLease, withLock } from 'lockproof';
 import { describe, expect, test } from 'vitest';
-import { useFaultyRedis } from '../../support/faulty-redis.js';
-import { until } from '../../support/until.js';
+import { useFaultyRedis } from '../../support/faulty-redis.ts';
+import { until } from '../../support/until.ts';
 
 const faulty = useFaultyRedis();
 

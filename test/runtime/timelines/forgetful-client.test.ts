@@ -2,8 +2,8 @@
 import type { RedisOptions } from 'ioredis';
 import { acquireLease, tryAcquireLease } from 'lockproof';
 import { describe, expect, test } from 'vitest';
-import { useFaultyRedis } from '../../support/faulty-redis.js';
-import { until } from '../../support/until.js';
+import { useFaultyRedis } from '../../support/faulty-redis.ts';
+import { until } from '../../support/until.ts';
 
 const faulty = useFaultyRedis();
 /** A waiter that waited for the TTL would outlast the test. */

@@ -1,7 +1,7 @@
 import { acquireLease, LockUnavailableError, withLock } from 'lockproof';
 import { describe, expect, test, vi } from 'vitest';
-import { useFaultyRedis } from '../../support/faulty-redis.js';
-import { until } from '../../support/until.js';
+import { useFaultyRedis } from '../../support/faulty-redis.ts';
+import { until } from '../../support/until.ts';
 
 const faulty = useFaultyRedis();
 const TTL_MS = 30_000;

@@ -2,9 +2,9 @@
 import { Redis as Upstash } from '@upstash/redis';
 import { acquireLease, releaseLease } from 'lockproof';
 import { expect, test } from 'vitest';
-import { hear } from '../../support/hear.js';
-import { ownRedis } from '../../support/redis.js';
-import { startUpstashFront } from '../../support/upstash-front.js';
+import { hear } from '../../support/hear.ts';
+import { ownRedis } from '../../support/redis.ts';
+import { startUpstashFront } from '../../support/upstash-front.ts';
 
 const { server, redis } = await ownRedis();
 

@@ -1,8 +1,8 @@
 import { acquireLease, createLocks, tryAcquireLease } from 'lockproof';
 import { describe, expect, test } from 'vitest';
-import { clientKinds } from '../../support/clients.js';
-import { useFaultyRedis } from '../../support/faulty-redis.js';
-import { until } from '../../support/until.js';
+import { clientKinds } from '../../support/clients.ts';
+import { useFaultyRedis } from '../../support/faulty-redis.ts';
+import { until } from '../../support/until.ts';
 
 const faulty = useFaultyRedis();
 /** The client resends pending commands, as ioredis does by default, after this time. */

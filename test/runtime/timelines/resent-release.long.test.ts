@@ -6,9 +6,9 @@ import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
 import { startFaultProxy, startRedisServer, type FaultProxy } from 'lockproof/testing';
 import { expect, test, type TestContext } from 'vitest';
-import { clientKinds, nameOf } from '../../support/clients.js';
-import { SENTINEL_GROUP } from '../../support/topologies.js';
-import { until } from '../../support/until.js';
+import { clientKinds, nameOf } from '../../support/clients.ts';
+import { SENTINEL_GROUP } from '../../support/topologies.ts';
+import { until } from '../../support/until.ts';
 
 /** Makes the server a Cluster of one node, which announces the proxy as its address. */
 async function announceInCluster(admin: Redis, { host, port, url }: FaultProxy): Promise<string> {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { acquireLease, withLock } from 'lockproof';
 import { expect, test } from 'vitest';
-import { useFaultyRedis } from '../../support/faulty-redis.js';
+import { useFaultyRedis } from '../../support/faulty-redis.ts';
 
 const faulty = useFaultyRedis();
 

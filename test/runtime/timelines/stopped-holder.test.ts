@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { acquireLease } from 'lockproof';
 import { expect, test } from 'vitest';
-import { useFaultyRedis } from '../../support/faulty-redis.js';
+import { useFaultyRedis } from '../../support/faulty-redis.ts';
 
 const faulty = useFaultyRedis();
 

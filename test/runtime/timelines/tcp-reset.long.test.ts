@@ -3,8 +3,8 @@ import { Redis } from 'ioredis';
 import { createLocks, LockUnavailableError, type Locks } from 'lockproof';
 import { startFaultProxy, startRedisServer, type FaultProxy } from 'lockproof/testing';
 import { afterAll, describe, expect, test } from 'vitest';
-import { clientKinds, nameOf } from '../../support/clients.js';
-import { until } from '../../support/until.js';
+import { clientKinds, nameOf } from '../../support/clients.ts';
+import { until } from '../../support/until.ts';
 
 const server = await startRedisServer();
 const withLogin = ({ host, port }: { host: string; port: number }): string =>

@@ -5,11 +5,11 @@ import { Redis, type RedisOptions } from 'ioredis';
 import { acquireLease, createLocks, keepLease, releaseLease, trackLease, tryAcquireLease } from 'lockproof';
 import { startFaultProxy } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { connectEvery, type EveryClient } from '../../support/every-client.js';
-import { replicate, stopReplication } from '../../support/fail-over.js';
-import { hear } from '../../support/hear.js';
-import { SENTINEL_GROUP, startTopology } from '../../support/topologies.js';
-import { until } from '../../support/until.js';
+import { connectEvery, type EveryClient } from '../../support/every-client.ts';
+import { replicate, stopReplication } from '../../support/fail-over.ts';
+import { hear } from '../../support/hear.ts';
+import { SENTINEL_GROUP, startTopology } from '../../support/topologies.ts';
+import { until } from '../../support/until.ts';
 
 interface Stage {
   clients: EveryClient;

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { createLocks, tryAcquireLease, type AcquireOptions } from 'lockproof';
 import { afterAll, expect, test } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
-import { until } from '../../support/until.js';
+import { ownRedis } from '../../support/redis.ts';
+import { until } from '../../support/until.ts';
 
 /** Its types can't be found by ES modules. */
 interface Redlock {

@@ -1,8 +1,8 @@
 /** A client that has no competitor sends its acquire without a pause, whatever happened before. */
 import { createLocks } from 'lockproof';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
-import { until } from '../../support/until.js';
+import { ownRedis } from '../../support/redis.ts';
+import { until } from '../../support/until.ts';
 
 const { redis, connect } = await ownRedis();
 

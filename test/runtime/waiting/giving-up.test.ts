@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { acquireLease, createLocks, LockBusyError, type AcquireOptions } from 'lockproof';
 import { describe, expect, test } from 'vitest';
-import { useFaultyRedis } from '../../support/faulty-redis.js';
-import { until } from '../../support/until.js';
+import { useFaultyRedis } from '../../support/faulty-redis.ts';
+import { until } from '../../support/until.ts';
 
 const faulty = useFaultyRedis();
 const WAIT: AcquireOptions = { ttlMs: 30_000, waitMs: 30_000 };

@@ -3,9 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
 import { acquireLease, createLocks, type AcquireOptions } from 'lockproof';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { startOtherProcess } from '../../support/other-process.js';
-import { startTopology, type Topology, type TopologyName } from '../../support/topologies.js';
-import { until } from '../../support/until.js';
+import { startOtherProcess } from '../../support/other-process.ts';
+import { startTopology, type Topology, type TopologyName } from '../../support/topologies.ts';
+import { until } from '../../support/until.ts';
 
 /** A waiter that waited for the TTL would outlast the test. */
 const HALF_AN_HOUR = 1_800_000;

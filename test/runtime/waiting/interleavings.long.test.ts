@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { createLocks, type LockLease } from 'lockproof';
 import { createClient } from 'redis';
 import { afterAll, expect, test } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
+import { ownRedis } from '../../support/redis.ts';
 
 const { server, redis } = await ownRedis();
 const KEYS = ['turn:1', 'turn:2', 'turn:3'];

@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as current from 'lockproof';
 import { beforeEach, expect, test } from 'vitest';
-import { ownRedis } from '../../support/redis.js';
-import { loadReleasedRuntime, RELEASES } from '../../support/released-runtime.js';
-import { until } from '../../support/until.js';
+import { ownRedis } from '../../support/redis.ts';
+import { loadReleasedRuntime, RELEASES } from '../../support/released-runtime.ts';
+import { until } from '../../support/until.ts';
 
 const { redis, connect } = await ownRedis();
 const runtimes = {

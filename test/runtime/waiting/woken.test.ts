@@ -1,9 +1,9 @@
 import { acquireLease, type AcquireOptions } from 'lockproof';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { clientKinds } from '../../support/clients.js';
-import { useFaultyRedis } from '../../support/faulty-redis.js';
-import { startTopology, type Topology, type TopologyName } from '../../support/topologies.js';
-import { until } from '../../support/until.js';
+import { clientKinds } from '../../support/clients.ts';
+import { useFaultyRedis } from '../../support/faulty-redis.ts';
+import { startTopology, type Topology, type TopologyName } from '../../support/topologies.ts';
+import { until } from '../../support/until.ts';
 
 const WAIT: AcquireOptions = { ttlMs: 30_000, waitMs: 30_000 };
 

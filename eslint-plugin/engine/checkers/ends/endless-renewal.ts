@@ -1,10 +1,10 @@
 /** Reports a renewal timer that keeps running after the lock is released or lost. */
-import { callStack, isSharedTask, runsAtExit } from '../../explore/call-stack.js';
-import { commandsWith } from '../../lock/uses.js';
-import type { Command } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
-import type { LockContext } from '../context.js';
-import { findReleaseInStep } from '../section/section.js';
+import { callStack, isSharedTask, runsAtExit } from '../../explore/call-stack.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import type { Command } from '../../models/redis/server.ts';
+import type { Node } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
+import { findReleaseInStep } from '../section/section.ts';
 
 export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, report }: LockContext): void {
   const release = findReleaseInStep(baselineTrace, keyState, uses);

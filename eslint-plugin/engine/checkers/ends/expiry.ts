@@ -1,17 +1,17 @@
 /** Reports a lock that never expires if its holder crashes: it has no TTL, or gets one in a second command. */
-import { entryOf } from '../../explore/call-stack.js';
-import { flipBranch } from '../../explore/plan.js';
-import { blameSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import { hasIdentifierLike } from '../../interpreter/facts.js';
-import { isClock, leavesOf, type Value } from '../../interpreter/values.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { hasEffect } from '../../lock/uses.js';
-import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import { causes, causesOnB, type Command } from '../../models/redis/server.js';
-import { contains, lastName, type Node } from '../../syntax.js';
-import type { KeyContext } from '../context.js';
-import { findPathWithTtl } from './optional-ttl.js';
+import { entryOf } from '../../explore/call-stack.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { blameSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { hasIdentifierLike } from '../../interpreter/facts.ts';
+import { isClock, leavesOf, type Value } from '../../interpreter/values.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { hasEffect } from '../../lock/uses.ts';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.ts';
+import { causes, causesOnB, type Command } from '../../models/redis/server.ts';
+import { contains, lastName, type Node } from '../../syntax.ts';
+import type { KeyContext } from '../context.ts';
+import { findPathWithTtl } from './optional-ttl.ts';
 
 export function checkExpiry(lock: KeyContext): void {
   const { keyState, uses, report, restOn, restOnInTable } = lock;

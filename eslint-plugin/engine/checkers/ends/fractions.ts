@@ -4,10 +4,10 @@
  * The number is read as a sum of terms. Counts and times take every integer value, so `items.length / 50` is a fraction 49 times in
  * 50. Any other unknown is taken to be a round number, so `ttlMs / 1000` is whole.
  */
-import type { Run } from '../../interpreter/run.js';
-import { derivesFrom, isClock, unwrapTemplate, type Unknown, type Value } from '../../interpreter/values.js';
-import { isCountName } from '../../knowledge/vocabulary.js';
-import { lastName, receiverName } from '../../syntax.js';
+import type { Run } from '../../interpreter/run.ts';
+import { derivesFrom, isClock, unwrapTemplate, type Unknown, type Value } from '../../interpreter/values.ts';
+import { isCountName } from '../../knowledge/vocabulary.ts';
+import { lastName, receiverName } from '../../syntax.ts';
 
 interface Term {
   /** `one` is the constant term, and `real` is hardly ever an integer. */

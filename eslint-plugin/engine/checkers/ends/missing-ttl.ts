@@ -1,9 +1,9 @@
 /** Reports a call of our runtime that gets no TTL. The runtime has no default, so that call throws. */
-import { localSite } from '../../explore/sites.js';
-import type { Run } from '../../interpreter/run.js';
-import { isUndefined, type Value } from '../../interpreter/values.js';
-import type { Command } from '../../models/redis/server.js';
-import { reportOrder, type Section } from '../section/section.js';
+import { localSite } from '../../explore/sites.ts';
+import type { Run } from '../../interpreter/run.ts';
+import { isUndefined, type Value } from '../../interpreter/values.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { reportOrder, type Section } from '../section/section.ts';
 
 export function checkMissingTtl(section: Section): void {
   const { keyState, uses, traces } = section;

@@ -1,12 +1,12 @@
 /** Tells a missing TTL from a run's own choice that an unknown TTL is missing. */
-import { callStack, entryCallOf } from '../../explore/call-stack.js';
-import { flipBranch } from '../../explore/plan.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Branch } from '../../interpreter/run.js';
-import { derivesFrom, leavesOf, somePart, type Value } from '../../interpreter/values.js';
-import { keyOnPath, type KeyOnPath } from '../../lock/key-on-path.js';
-import { inputsOf } from '../../lock/stored-value.js';
-import { functionAround } from '../../syntax.js';
+import { callStack, entryCallOf } from '../../explore/call-stack.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { derivesFrom, leavesOf, somePart, type Value } from '../../interpreter/values.ts';
+import { keyOnPath, type KeyOnPath } from '../../lock/key-on-path.ts';
+import { inputsOf } from '../../lock/stored-value.ts';
+import { functionAround } from '../../syntax.ts';
 
 const MAX_FLIPS = 3;
 

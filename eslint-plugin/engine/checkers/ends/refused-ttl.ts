@@ -1,14 +1,14 @@
 /** Reports a TTL that Redis refuses, because it is no positive integer. */
-import { callStack } from '../../explore/call-stack.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import { derivesFrom, somePart, type Value } from '../../interpreter/values.js';
-import { commandSpec, TTL_OPTIONS } from '../../knowledge/commands.js';
-import type { Command, Ttl } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
-import { reportOrder, type Section } from '../section/section.js';
-import { shareOfFractions } from './fractions.js';
-import { findTtlArguments, listTtls } from './ttl-arguments.js';
+import { callStack } from '../../explore/call-stack.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { derivesFrom, somePart, type Value } from '../../interpreter/values.ts';
+import { commandSpec, TTL_OPTIONS } from '../../knowledge/commands.ts';
+import type { Command, Ttl } from '../../models/redis/server.ts';
+import type { Node } from '../../syntax.ts';
+import { reportOrder, type Section } from '../section/section.ts';
+import { shareOfFractions } from './fractions.ts';
+import { findTtlArguments, listTtls } from './ttl-arguments.ts';
 
 /** A TTL that is a fraction less often than this, such as `items.length / 2`, is only a likely defect. */
 const NEARLY_ALWAYS = 0.8;

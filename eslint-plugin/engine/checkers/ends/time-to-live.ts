@@ -1,9 +1,9 @@
 /** Reads a lock's constant TTL. */
-import { expressionOf } from '../../explore/expressions.js';
-import type { Trace } from '../../explore/trace.js';
-import { msOfTtl } from '../../models/redis/commands.js';
-import type { KeyState } from '../../models/redis/server.js';
-import type { TimeToLive } from '../result/findings.js';
+import { expressionOf } from '../../explore/expressions.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { msOfTtl } from '../../models/redis/commands.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import type { TimeToLive } from '../result/findings.ts';
 
 export function timeToLive({ events }: Trace, { expiry, ttl }: KeyState): TimeToLive | null {
   const ms = msOfTtl(ttl);

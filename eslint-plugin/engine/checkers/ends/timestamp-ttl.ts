@@ -1,10 +1,10 @@
 /** Reports a point in time that is sent as a duration, as in `EX (now + 60)`. The key then outlives a dead holder by decades. */
-import { unwrapTemplate, type Fresh, type Value } from '../../interpreter/values.js';
-import { MS_PER_UNIT } from '../../knowledge/durations.js';
-import type { Command } from '../../models/redis/server.js';
-import { lastName, receiverName } from '../../syntax.js';
-import { reportOrder, type Section } from '../section/section.js';
-import { amountOf, findTtlArguments, listTtls } from './ttl-arguments.js';
+import { unwrapTemplate, type Fresh, type Value } from '../../interpreter/values.ts';
+import { MS_PER_UNIT } from '../../knowledge/durations.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { lastName, receiverName } from '../../syntax.ts';
+import { reportOrder, type Section } from '../section/section.ts';
+import { amountOf, findTtlArguments, listTtls } from './ttl-arguments.ts';
 
 export function checkTimestampTtl(section: Section): void {
   if (section.baselineTrace.context.hasThreads) return;

@@ -1,15 +1,15 @@
 /** Follows a lock's TTL from its command back through the wrappers that pass it on or convert it. */
-import { argumentNode } from '../../explore/arguments.js';
-import { callStack } from '../../explore/call-stack.js';
-import { unwrapTemplate, type Value } from '../../interpreter/values.js';
-import { MS_PER_UNIT } from '../../knowledge/durations.js';
-import { LIBRARIES } from '../../knowledge/libraries.js';
-import { hasEffect } from '../../lock/uses.js';
-import { dependsOnInput } from '../../models/redis/keys.js';
-import type { Command, KeyState, Ttl } from '../../models/redis/server.js';
-import { childrenOf, lastName, propertyName, type Node } from '../../syntax.js';
-import type { KeyContext } from '../context.js';
-import { isUnreadScript } from '../releases/scripts.js';
+import { argumentNode } from '../../explore/arguments.ts';
+import { callStack } from '../../explore/call-stack.ts';
+import { unwrapTemplate, type Value } from '../../interpreter/values.ts';
+import { MS_PER_UNIT } from '../../knowledge/durations.ts';
+import { LIBRARIES } from '../../knowledge/libraries.ts';
+import { hasEffect } from '../../lock/uses.ts';
+import { dependsOnInput } from '../../models/redis/keys.ts';
+import type { Command, KeyState, Ttl } from '../../models/redis/server.ts';
+import { childrenOf, lastName, propertyName, type Node } from '../../syntax.ts';
+import type { KeyContext } from '../context.ts';
+import { isUnreadScript } from '../releases/scripts.ts';
 
 interface Duration {
   readonly value: Value;

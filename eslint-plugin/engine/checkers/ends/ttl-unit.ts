@@ -1,13 +1,13 @@
 /** Reports a TTL that a lock reads in another unit than was meant. The evidence is the TTL's name, its size, or its use in two units. */
-import { creationKind } from '../../explore/commands.js';
-import { localSite } from '../../explore/sites.js';
-import { unitInName } from '../../knowledge/durations.js';
-import { hasEffect, type KeyUse } from '../../lock/uses.js';
-import { contains, lastName, type Node } from '../../syntax.js';
-import { reportOrder, type Section } from '../section/section.js';
-import { sourcesOf } from '../section/sources.js';
-import { timeToLive } from './time-to-live.js';
-import { findTtlArguments, readsInTwoUnits, type TtlArgument } from './ttl-arguments.js';
+import { creationKind } from '../../explore/commands.ts';
+import { localSite } from '../../explore/sites.ts';
+import { unitInName } from '../../knowledge/durations.ts';
+import { hasEffect, type KeyUse } from '../../lock/uses.ts';
+import { contains, lastName, type Node } from '../../syntax.ts';
+import { reportOrder, type Section } from '../section/section.ts';
+import { sourcesOf } from '../section/sources.ts';
+import { timeToLive } from './time-to-live.ts';
+import { findTtlArguments, readsInTwoUnits, type TtlArgument } from './ttl-arguments.ts';
 
 /** No work fits into a shorter TTL. */
 export const SHORTEST_TTL_MS = 100;

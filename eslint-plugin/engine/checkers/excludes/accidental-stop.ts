@@ -1,8 +1,8 @@
 /** Finds a refused request that stops although nothing has tested the reply of its acquire. Such a run does not show that the lock excludes. */
-import { readsKey } from '../../explore/commands.js';
-import { eventIds } from '../../lock/contended-run.js';
-import { isWork } from '../../lock/work.js';
-import type { LockContext } from '../context.js';
+import { readsKey } from '../../explore/commands.ts';
+import { eventIds } from '../../lock/contended-run.ts';
+import { isWork } from '../../lock/work.ts';
+import type { LockContext } from '../context.ts';
 
 export function isStoppedByAccident(lock: LockContext): boolean {
   const { baselineTrace, contended } = lock;

@@ -1,16 +1,16 @@
 /** Recognises stampede protection: a refused request looks for the holder's result, and computes it only on a miss. */
-import { readsKey } from '../../explore/commands.js';
-import { readsValue } from '../../explore/control-dependence.js';
-import { callerNames } from '../../explore/names.js';
-import { flipBranch } from '../../explore/plan.js';
-import { listTestsOf } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Branch } from '../../interpreter/run.js';
-import { derivesFrom } from '../../interpreter/values.js';
-import { isMarkerWord } from '../../knowledge/vocabulary.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
-import { keysWith, type Command, type EffectKind } from '../../models/redis/server.js';
-import type { LockContext } from '../context.js';
+import { readsKey } from '../../explore/commands.ts';
+import { readsValue } from '../../explore/control-dependence.ts';
+import { callerNames } from '../../explore/names.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { listTestsOf } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { derivesFrom } from '../../interpreter/values.ts';
+import { isMarkerWord } from '../../knowledge/vocabulary.ts';
+import { symbolicKeyOf } from '../../models/redis/keys.ts';
+import { keysWith, type Command, type EffectKind } from '../../models/redis/server.ts';
+import type { LockContext } from '../context.ts';
 
 /** Working without the lock is then intended, unless the work must happen once. */
 export function fallsBackAfterCacheMiss(lock: LockContext): boolean {

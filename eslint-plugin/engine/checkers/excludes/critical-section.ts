@@ -1,18 +1,18 @@
 /** Decides whether a refused request certainly goes on as if it held the lock. */
-import { enclosingHandler, hasSameCalls } from '../../explore/call-stack.js';
-import { comparesToken } from '../../explore/commands.js';
-import { callerNames } from '../../explore/names.js';
-import { callsReturningReply } from '../../explore/reply-flow.js';
-import { canonicalName } from '../../knowledge/command-aliases.js';
-import { isModelledCommand } from '../../knowledge/commands.js';
-import { isAcquireName, isRenewName, isTakeoverName } from '../../knowledge/vocabulary.js';
-import { eventIds } from '../../lock/contended-run.js';
-import { isOfHolder } from '../../lock/key-on-path.js';
-import { containsFreshRandom } from '../../lock/stored-value.js';
-import { isPartOfAcquire, triesToRelease, type KeyUse } from '../../lock/uses.js';
-import { ancestorsOf } from '../../syntax.js';
-import type { LockContext } from '../context.js';
-import { compareWithRefusal, isAwaitedChange, type Refusal } from './refusal.js';
+import { enclosingHandler, hasSameCalls } from '../../explore/call-stack.ts';
+import { comparesToken } from '../../explore/commands.ts';
+import { callerNames } from '../../explore/names.ts';
+import { callsReturningReply } from '../../explore/reply-flow.ts';
+import { canonicalName } from '../../knowledge/command-aliases.ts';
+import { isModelledCommand } from '../../knowledge/commands.ts';
+import { isAcquireName, isRenewName, isTakeoverName } from '../../knowledge/vocabulary.ts';
+import { eventIds } from '../../lock/contended-run.ts';
+import { isOfHolder } from '../../lock/key-on-path.ts';
+import { containsFreshRandom } from '../../lock/stored-value.ts';
+import { isPartOfAcquire, triesToRelease, type KeyUse } from '../../lock/uses.ts';
+import { ancestorsOf } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
+import { compareWithRefusal, isAwaitedChange, type Refusal } from './refusal.ts';
 
 /** True if a refused request does all the work or, where no work is visible, hides the refusal from its caller. */
 export function worksWithoutLock(lock: LockContext): boolean {

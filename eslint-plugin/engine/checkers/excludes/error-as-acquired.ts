@@ -1,12 +1,12 @@
 /** Reports a handler that turns a Redis error at the acquire into the result of a successful one. */
-import { callStack } from '../../explore/call-stack.js';
-import { catchAround } from '../../explore/failures.js';
-import { settledResult } from '../../explore/reply-flow.js';
-import { localSite } from '../../explore/sites.js';
-import { fingerprint } from '../../interpreter/values.js';
-import { listGuardedCalls } from '../../lock/contended-run.js';
-import { isDetached } from '../../lock/promise-use.js';
-import type { Command } from '../../models/redis/server.js';
+import { callStack } from '../../explore/call-stack.ts';
+import { catchAround } from '../../explore/failures.ts';
+import { settledResult } from '../../explore/reply-flow.ts';
+import { localSite } from '../../explore/sites.ts';
+import { fingerprint } from '../../interpreter/values.ts';
+import { listGuardedCalls } from '../../lock/contended-run.ts';
+import { isDetached } from '../../lock/promise-use.ts';
+import type { Command } from '../../models/redis/server.ts';
 import {
   ancestorsOf,
   endsWithThrow,
@@ -14,8 +14,8 @@ import {
   parameterNames,
   someNode,
   type Node,
-} from '../../syntax.js';
-import type { LockContext } from '../context.js';
+} from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
 
 export function checkErrorAsAcquired(lock: LockContext): void {
   const { keyState, baselineTrace, contended, skips, replay, report } = lock;

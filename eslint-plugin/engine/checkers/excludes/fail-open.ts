@@ -1,12 +1,12 @@
 /** Recognises a request that is written to go on without the lock, as opposed to one whose `return` is missing. */
-import { callStack, commonCall } from '../../explore/call-stack.js';
-import { comparesToken, namesKey } from '../../explore/commands.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { commandsWith } from '../../lock/uses.js';
-import type { Command } from '../../models/redis/server.js';
-import { contains, isInCatch, listFinalizedTries } from '../../syntax.js';
-import type { LockContext } from '../context.js';
-import { findReplyConsumer } from './refusal.js';
+import { callStack, commonCall } from '../../explore/call-stack.ts';
+import { comparesToken, namesKey } from '../../explore/commands.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { contains, isInCatch, listFinalizedTries } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
+import { findReplyConsumer } from './refusal.ts';
 
 /**
  * True if a refused request logs that before the work, and skips the release after it. A release that only the holder can reach

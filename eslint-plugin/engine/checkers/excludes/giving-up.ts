@@ -1,12 +1,12 @@
 /** Recognises a path on which the winner gives its lock back unused, as in `if (!won || isLate()) return cleanUp()`. */
-import { hasSameCalls } from '../../explore/call-stack.js';
-import { flipBranch } from '../../explore/plan.js';
-import { isSettled } from '../../explore/trace-queries.js';
-import { eventIds, runContended } from '../../lock/contended-run.js';
-import { triesToRelease } from '../../lock/uses.js';
-import { workUnder } from '../../lock/work.js';
-import type { KeyContext, LockContext } from '../context.js';
-import { replayHolder } from '../section/replays.js';
+import { hasSameCalls } from '../../explore/call-stack.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { isSettled } from '../../explore/trace-queries.ts';
+import { eventIds, runContended } from '../../lock/contended-run.ts';
+import { triesToRelease } from '../../lock/uses.ts';
+import { workUnder } from '../../lock/work.ts';
+import type { KeyContext, LockContext } from '../context.ts';
+import { replayHolder } from '../section/replays.ts';
 
 const MAX_FLIPS = 2;
 

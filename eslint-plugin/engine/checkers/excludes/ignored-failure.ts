@@ -1,12 +1,12 @@
 /** Finds a helper that catches a Redis error and says so in its result, which its caller drops. */
-import { callStack } from '../../explore/call-stack.js';
-import { catchAround } from '../../explore/failures.js';
-import { callsReturningReply } from '../../explore/reply-flow.js';
-import { findRetry } from '../../explore/trace-queries.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { hasEffect } from '../../lock/uses.js';
-import { contains, isResultDiscarded } from '../../syntax.js';
-import type { LockContext } from '../context.js';
+import { callStack } from '../../explore/call-stack.ts';
+import { catchAround } from '../../explore/failures.ts';
+import { callsReturningReply } from '../../explore/reply-flow.ts';
+import { findRetry } from '../../explore/trace-queries.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { hasEffect } from '../../lock/uses.ts';
+import { contains, isResultDiscarded } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
 
 /** Working without the lock while Redis is down may be intended, so the lock is left undecided. */
 export function checkIgnoredFailure({ keyState, contended, uses, replay, restOn }: LockContext): void {

@@ -1,18 +1,18 @@
 /** Reports a read followed by a plain SET: two requests can both find the key free. */
-import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
-import { callStack, hasSameCalls } from '../../explore/call-stack.js';
-import { creationKind } from '../../explore/commands.js';
-import { flipBranch } from '../../explore/plan.js';
-import { blameSite } from '../../explore/sites.js';
-import { listTestsOf, readComparison, readsBeforeAcquire } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { isWithLockName } from '../../knowledge/vocabulary.js';
-import type { Command } from '../../models/redis/server.js';
-import { calledName } from '../../syntax.js';
-import type { KeyContext, LockContext } from '../context.js';
-import { followCalls } from '../section/replays.js';
+import { isDeliberateTakeover } from '../../classify/deliberate-release.ts';
+import { callStack, hasSameCalls } from '../../explore/call-stack.ts';
+import { creationKind } from '../../explore/commands.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { blameSite } from '../../explore/sites.ts';
+import { listTestsOf, readComparison, readsBeforeAcquire } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { derivesFrom, leavesOf } from '../../interpreter/values.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { isWithLockName } from '../../knowledge/vocabulary.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { calledName } from '../../syntax.ts';
+import type { KeyContext, LockContext } from '../context.ts';
+import { followCalls } from '../section/replays.ts';
 
 export function checkNonAtomicAcquire(lock: LockContext): void {
   const { baselineTrace, keyState, contended, report, restOn } = lock;

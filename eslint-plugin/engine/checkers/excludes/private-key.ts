@@ -1,11 +1,11 @@
 /** Reports a key that contains a value which this request or its process has generated. No other server ever asks for that key. */
-import { callStack } from '../../explore/call-stack.js';
-import { localSite } from '../../explore/sites.js';
-import { isClock, isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
-import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';
-import { patternOf, sharedPattern } from '../../models/redis/keys.js';
-import { ancestorsInFunction, ancestorsOf, contains, isFunction, lastName, type Node } from '../../syntax.js';
-import { acquireSite, reportOrder, type Section } from '../section/section.js';
+import { callStack } from '../../explore/call-stack.ts';
+import { localSite } from '../../explore/sites.ts';
+import { isClock, isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.ts';
+import { isWrite, queriesOf, someInput } from '../../models/databases/queries.ts';
+import { patternOf, sharedPattern } from '../../models/redis/keys.ts';
+import { ancestorsInFunction, ancestorsOf, contains, isFunction, lastName, type Node } from '../../syntax.ts';
+import { acquireSite, reportOrder, type Section } from '../section/section.ts';
 
 export function checkPrivateKey(section: Section): void {
   const { keyState } = section;

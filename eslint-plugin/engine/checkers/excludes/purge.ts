@@ -1,15 +1,15 @@
 /** Reports work that deletes every key of a pattern, such as `product:7:*`, which also matches its own lock. */
-import { readsKey } from '../../explore/commands.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import { derivesFrom } from '../../interpreter/values.js';
-import { damageToCompetitor } from '../../lock/competitor.js';
-import { replayExpiry } from '../../lock/key-on-path.js';
-import { commandsWith } from '../../lock/uses.js';
-import { mayShareKeys } from '../../models/redis/connections.js';
-import { isListedByGlob } from '../../models/redis/keys.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { isUnderLock, reportOrder, type Section } from '../section/section.js';
+import { readsKey } from '../../explore/commands.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { derivesFrom } from '../../interpreter/values.ts';
+import { damageToCompetitor } from '../../lock/competitor.ts';
+import { replayExpiry } from '../../lock/key-on-path.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import { mayShareKeys } from '../../models/redis/connections.ts';
+import { isListedByGlob } from '../../models/redis/keys.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { isUnderLock, reportOrder, type Section } from '../section/section.ts';
 
 export function checkPurge(section: Section): void {
   const { baselineTrace, keyState } = section;

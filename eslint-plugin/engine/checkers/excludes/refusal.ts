@@ -5,19 +5,19 @@ import {
   enclosingHandler,
   hasSameCalls,
   runsAtExit,
-} from '../../explore/call-stack.js';
-import { comparesToken, meetsCompetitor } from '../../explore/commands.js';
-import { callsReturningReply } from '../../explore/reply-flow.js';
-import { commandsOfStep, stepIndexOf } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { contentionPoint } from '../../lock/contended-run.js';
-import { isDetached, promiseUseOf } from '../../lock/promise-use.js';
-import { commandsWith, hasEffect, isPartOfAcquire, listKeyUses } from '../../lock/uses.js';
-import { isExternal, isInHelper, listWork, mayChangeData, type Work } from '../../lock/work.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import type { LockContext } from '../context.js';
-import { findReleaseInStep } from '../section/section.js';
+} from '../../explore/call-stack.ts';
+import { comparesToken, meetsCompetitor } from '../../explore/commands.ts';
+import { callsReturningReply } from '../../explore/reply-flow.ts';
+import { commandsOfStep, stepIndexOf } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { contentionPoint } from '../../lock/contended-run.ts';
+import { isDetached, promiseUseOf } from '../../lock/promise-use.ts';
+import { commandsWith, hasEffect, isPartOfAcquire, listKeyUses } from '../../lock/uses.ts';
+import { isExternal, isInHelper, listWork, mayChangeData, type Work } from '../../lock/work.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import type { LockContext } from '../context.ts';
+import { findReleaseInStep } from '../section/section.ts';
 
 export interface Refusal {
   /** The refused command. */

@@ -1,22 +1,22 @@
 /** Replays a refusal on the other paths that a refused request may take, and says what a path that leads to the work rests on. */
-import { hasSameCalls } from '../../explore/call-stack.js';
-import { readsKey } from '../../explore/commands.js';
-import { readsValue } from '../../explore/control-dependence.js';
-import { flipBranch } from '../../explore/plan.js';
-import { passesToCall, readComparison } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { isWidened } from '../../interpreter/loops.js';
-import type { Branch } from '../../interpreter/run.js';
-import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
-import type { AssumptionName } from '../../knowledge/basis.js';
-import { isLogMethod } from '../../knowledge/logging.js';
-import { contentionPoint, runContended } from '../../lock/contended-run.js';
-import { listVariableParts } from '../../lock/stored-value.js';
-import { errorAt } from '../../models/libraries/lease.js';
-import { ancestorsOf, contains, isLoop, lastName, statementsOf, type Node } from '../../syntax.js';
-import type { LockContext } from '../context.js';
-import { replayHolder } from '../section/replays.js';
-import { isCacheHit } from './cache-fallback.js';
+import { hasSameCalls } from '../../explore/call-stack.ts';
+import { readsKey } from '../../explore/commands.ts';
+import { readsValue } from '../../explore/control-dependence.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { passesToCall, readComparison } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isWidened } from '../../interpreter/loops.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.ts';
+import type { AssumptionName } from '../../knowledge/basis.ts';
+import { isLogMethod } from '../../knowledge/logging.ts';
+import { contentionPoint, runContended } from '../../lock/contended-run.ts';
+import { listVariableParts } from '../../lock/stored-value.ts';
+import { errorAt } from '../../models/libraries/lease.ts';
+import { ancestorsOf, contains, isLoop, lastName, statementsOf, type Node } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
+import { replayHolder } from '../section/replays.ts';
+import { isCacheHit } from './cache-fallback.ts';
 
 /** A condition that parts two refused requests. */
 export interface Fork {

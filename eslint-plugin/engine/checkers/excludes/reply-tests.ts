@@ -1,11 +1,11 @@
 /** Finds tests of an acquire's reply that cannot distinguish success from refusal. */
-import { constantsIn, replyComparisonOf, type ReplyComparison } from '../../explore/reply-flow.js';
-import type { Trace } from '../../explore/trace.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { eventIds } from '../../lock/contended-run.js';
-import { commandsWith, type KeyUse } from '../../lock/uses.js';
-import type { Command } from '../../models/redis/server.js';
-import type { LockContext, Report } from '../context.js';
+import { constantsIn, replyComparisonOf, type ReplyComparison } from '../../explore/reply-flow.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { eventIds } from '../../lock/contended-run.ts';
+import { commandsWith, type KeyUse } from '../../lock/uses.ts';
+import type { Command } from '../../models/redis/server.ts';
+import type { LockContext, Report } from '../context.ts';
 
 /** Returns null if the test works, or if there is none. */
 export function findBrokenReplyTest({

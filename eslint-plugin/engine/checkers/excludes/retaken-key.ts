@@ -2,16 +2,16 @@
  * Reports a section's renewal that takes the key if it is free. Request B may have held the lock meanwhile, so what A has read under it
  * is stale. A leader may take a free key again, and so may the owner of a hold.
  */
-import { hasCall } from '../../classify/behaviour.js';
-import { hasSameCalls } from '../../explore/call-stack.js';
-import { initialValue } from '../../explore/commands.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { eventIds } from '../../lock/contended-run.js';
-import { commandsWith } from '../../lock/uses.js';
-import { outlineScript } from '../../lua/standalone/outline.js';
-import type { KeyContext } from '../context.js';
-import { listScriptBranches } from '../releases/scripts.js';
-import { describeOrder, findReleaseInStep, openSection } from '../section/section.js';
+import { hasCall } from '../../classify/behaviour.ts';
+import { hasSameCalls } from '../../explore/call-stack.ts';
+import { initialValue } from '../../explore/commands.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { eventIds } from '../../lock/contended-run.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import { outlineScript } from '../../lua/standalone/outline.ts';
+import type { KeyContext } from '../context.ts';
+import { listScriptBranches } from '../releases/scripts.ts';
+import { describeOrder, findReleaseInStep, openSection } from '../section/section.ts';
 
 export function checkRetakenKey(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, lifetime, replay, report } = lock;

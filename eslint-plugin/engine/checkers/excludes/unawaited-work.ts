@@ -2,16 +2,16 @@
  * Reports work that starts under the lock and ends after the release. Side tasks are often left running on purpose, so the
  * work has to be the section's result, its callback, a database write, or all that it does.
  */
-import { callsBelow, locateEvent, type Located } from '../../explore/call-stack.js';
-import { isSettled, settledAt } from '../../explore/trace-queries.js';
-import { containsAwait } from '../../interpreter/facts.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { isBookkeepingName } from '../../knowledge/orms.js';
-import { isDetached, promiseUseOf } from '../../lock/promise-use.js';
-import { queriesOf, type Query } from '../../models/databases/queries.js';
-import { calledName, contains, isFunction, lastName, type Node } from '../../syntax.js';
-import { combinatorAround, isIteration, returnsPromise } from '../section/async-calls.js';
-import { changesRecord, isRunByHolder, isUnderLock, reportOrder, type Section } from '../section/section.js';
+import { callsBelow, locateEvent, type Located } from '../../explore/call-stack.ts';
+import { isSettled, settledAt } from '../../explore/trace-queries.ts';
+import { containsAwait } from '../../interpreter/facts.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { isBookkeepingName } from '../../knowledge/orms.ts';
+import { isDetached, promiseUseOf } from '../../lock/promise-use.ts';
+import { queriesOf, type Query } from '../../models/databases/queries.ts';
+import { calledName, contains, isFunction, lastName, type Node } from '../../syntax.ts';
+import { combinatorAround, isIteration, returnsPromise } from '../section/async-calls.ts';
+import { changesRecord, isRunByHolder, isUnderLock, reportOrder, type Section } from '../section/section.ts';
 
 /** Heuristic: tasks that are meant to outlive the section that starts them. */
 const BACKGROUND_TASK = /^_?(?:start)?_?(?:subscribe|listen|watch|monitor|heartbeat|keep_?alive)/i;

@@ -3,20 +3,20 @@
  *
  * B holds the key for the first attempt only. Each timer that is pending before the retry then gets a run in which it fires first.
  */
-import { commonCall, locateEvent } from '../../explore/call-stack.js';
-import { namesKey } from '../../explore/commands.js';
-import { withLockBudget } from '../../explore/path.js';
-import { findRetry, stepIndexOf } from '../../explore/trace-queries.js';
-import type { AnalysisContext, Trace } from '../../explore/trace.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, isClock, leavesOf } from '../../interpreter/values.js';
-import { runContended } from '../../lock/contended-run.js';
-import { listKeyUses } from '../../lock/uses.js';
-import { once } from '../../memoize.js';
-import type { KeyState } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
-import { reportOrder, siteIn, type Section } from '../section/section.js';
-import { isOwnershipPassedOn } from './handover.js';
+import { commonCall, locateEvent } from '../../explore/call-stack.ts';
+import { namesKey } from '../../explore/commands.ts';
+import { withLockBudget } from '../../explore/path.ts';
+import { findRetry, stepIndexOf } from '../../explore/trace-queries.ts';
+import type { AnalysisContext, Trace } from '../../explore/trace.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { derivesFrom, isClock, leavesOf } from '../../interpreter/values.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import { listKeyUses } from '../../lock/uses.ts';
+import { once } from '../../memoize.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import type { Node } from '../../syntax.ts';
+import { reportOrder, siteIn, type Section } from '../section/section.ts';
+import { isOwnershipPassedOn } from './handover.ts';
 
 export function checkAbandonedWait(section: Section): void {
   const { baselineTrace, keyState, skips } = section;

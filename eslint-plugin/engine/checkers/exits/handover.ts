@@ -1,12 +1,12 @@
 /** Recognises a request that leaves the release of its lock to other code. */
-import type { Trace } from '../../explore/trace.js';
-import { closureOf } from '../../groups.js';
-import { listCaptured } from '../../interpreter/calls.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { isNullish, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
-import { listRandomParts } from '../../lock/stored-value.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { isInFinally } from '../../syntax.js';
+import type { Trace } from '../../explore/trace.ts';
+import { closureOf } from '../../groups.ts';
+import { listCaptured } from '../../interpreter/calls.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { isNullish, isParameter, leavesOf, type Value } from '../../interpreter/values.ts';
+import { listRandomParts } from '../../lock/stored-value.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { isInFinally } from '../../syntax.ts';
 
 /**
  * True if the token or a release function is returned or stored.

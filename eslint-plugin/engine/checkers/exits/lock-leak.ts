@@ -1,16 +1,16 @@
 /** Names the `return`, `throw`, failing call or process exit by which a request skips its release. */
-import { isHeartbeat } from '../../classify/behaviour.js';
-import { callStack, locateEvent } from '../../explore/call-stack.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { runContended } from '../../lock/contended-run.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, isInErrorHandler, isLoop, type Node } from '../../syntax.js';
-import type { Report } from '../context.js';
-import { describeOrder, isUnderLock, siteIn, type Section } from '../section/section.js';
-import { isWaitedFor, mayBePace } from '../section/waiting.js';
+import { isHeartbeat } from '../../classify/behaviour.ts';
+import { callStack, locateEvent } from '../../explore/call-stack.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { ancestorsOf, isInErrorHandler, isLoop, type Node } from '../../syntax.ts';
+import type { Report } from '../context.ts';
+import { describeOrder, isUnderLock, siteIn, type Section } from '../section/section.ts';
+import { isWaitedFor, mayBePace } from '../section/waiting.ts';
 
 /** Reports a request that ends the process while it holds a lock which other paths release. */
 export function checkProcessExits(sections: readonly Section[]): void {

@@ -2,22 +2,22 @@
  * Reports a function that waits for a lock, works and never releases it, although other users of the key do, or its helper is made for that. A key
  * that is meant to expire, such as a cooldown, is not waited for.
  */
-import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { callsBelow, commonCall, locateEvent } from '../../explore/call-stack.js';
-import { withLockBudget } from '../../explore/path.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { isSettled } from '../../explore/trace-queries.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { derivesFrom } from '../../interpreter/values.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { runContended } from '../../lock/contended-run.js';
-import { areReadAlike, compareKeys, readKey } from '../../lock/key.js';
-import { isSpecificPattern } from '../../models/redis/keys.js';
-import { nodesWithin } from '../../syntax.js';
-import { queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
-import { mayBePace, waitsForLock } from '../section/waiting.js';
-import { isOwnershipPassedOn } from './handover.js';
-import { offersRelease } from './unused-token.js';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.ts';
+import { callsBelow, commonCall, locateEvent } from '../../explore/call-stack.ts';
+import { withLockBudget } from '../../explore/path.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { isSettled } from '../../explore/trace-queries.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { derivesFrom } from '../../interpreter/values.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import { areReadAlike, compareKeys, readKey } from '../../lock/key.ts';
+import { isSpecificPattern } from '../../models/redis/keys.ts';
+import { nodesWithin } from '../../syntax.ts';
+import { queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.ts';
+import { mayBePace, waitsForLock } from '../section/waiting.ts';
+import { isOwnershipPassedOn } from './handover.ts';
+import { offersRelease } from './unused-token.ts';
 
 export function checkNeverReleased(sections: readonly Section[]): void {
   for (const section of sections) {

@@ -7,25 +7,25 @@
  *
  * A callback gets that value as an argument instead. A cool-down does not keep the value, and a marker that is undone after a failure uses it in its `catch`.
  */
-import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { findHelperDepth } from '../../classify/cooldown.js';
-import { collectNames } from '../../classify/names.js';
-import { callsBelow, callStack, commonCall, locateEvent, siteWithin } from '../../explore/call-stack.js';
-import { comparesToken } from '../../explore/commands.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { isSettled, stepIndexOf } from '../../explore/trace-queries.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { hasFresh, isParameter, UNDEFINED, type Value } from '../../interpreter/values.js';
-import { isLogMethod } from '../../knowledge/logging.js';
-import { isAcquireName } from '../../knowledge/vocabulary.js';
-import { commandsOn, type KeyOnPath } from '../../lock/key-on-path.js';
-import { listMissedDeletes } from '../../lock/key.js';
-import { isDiscarded } from '../../lock/promise-use.js';
-import { containsFreshRandom, isGivenAway, listRandomParts } from '../../lock/stored-value.js';
-import { hasEffect, isPartOfAcquire } from '../../lock/uses.js';
-import type { Command } from '../../models/redis/server.js';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.ts';
+import { findHelperDepth } from '../../classify/cooldown.ts';
+import { collectNames } from '../../classify/names.ts';
+import { callsBelow, callStack, commonCall, locateEvent, siteWithin } from '../../explore/call-stack.ts';
+import { comparesToken } from '../../explore/commands.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { isSettled, stepIndexOf } from '../../explore/trace-queries.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { hasFresh, isParameter, UNDEFINED, type Value } from '../../interpreter/values.ts';
+import { isLogMethod } from '../../knowledge/logging.ts';
+import { isAcquireName } from '../../knowledge/vocabulary.ts';
+import { commandsOn, type KeyOnPath } from '../../lock/key-on-path.ts';
+import { listMissedDeletes } from '../../lock/key.ts';
+import { isDiscarded } from '../../lock/promise-use.ts';
+import { containsFreshRandom, isGivenAway, listRandomParts } from '../../lock/stored-value.ts';
+import { hasEffect, isPartOfAcquire } from '../../lock/uses.ts';
+import type { Command } from '../../models/redis/server.ts';
 import {
   alwaysExits,
   ancestorsOf,
@@ -38,11 +38,11 @@ import {
   nodesWithin,
   type FunctionNode,
   type Node,
-} from '../../syntax.js';
-import type { Report } from '../context.js';
-import { findUnsentRelease, listReleaseScripts } from '../releases/scripts.js';
-import { siteIn } from '../section/section.js';
-import { carriesLock, isKeptInProcess } from './handover.js';
+} from '../../syntax.ts';
+import type { Report } from '../context.ts';
+import { findUnsentRelease, listReleaseScripts } from '../releases/scripts.ts';
+import { siteIn } from '../section/section.ts';
+import { carriesLock, isKeptInProcess } from './handover.ts';
 
 export function findUnusedToken(path: KeyOnPath): Report | null {
   const { baselineTrace: trace, keyState: held, uses } = path;

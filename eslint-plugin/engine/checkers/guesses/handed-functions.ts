@@ -1,14 +1,14 @@
 /** A function that was handed to unread code, and has not run, may do anything that its body does. */
-import { callStack, type Located } from '../../explore/call-stack.js';
-import { listCaptured } from '../../interpreter/calls.js';
-import { somePart, type Function, type Guess, type Value } from '../../interpreter/values.js';
-import { resultShapeOf } from '../../knowledge/result-wrappers.js';
-import { commandsOn } from '../../lock/key-on-path.js';
-import { isDetached, promiseUseOf } from '../../lock/promise-use.js';
-import { once } from '../../memoize.js';
-import type { Command } from '../../models/redis/server.js';
-import { lastName } from '../../syntax.js';
-import type { Runs } from './runs.js';
+import { callStack, type Located } from '../../explore/call-stack.ts';
+import { listCaptured } from '../../interpreter/calls.ts';
+import { somePart, type Function, type Guess, type Value } from '../../interpreter/values.ts';
+import { resultShapeOf } from '../../knowledge/result-wrappers.ts';
+import { commandsOn } from '../../lock/key-on-path.ts';
+import { isDetached, promiseUseOf } from '../../lock/promise-use.ts';
+import { once } from '../../memoize.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { lastName } from '../../syntax.ts';
+import type { Runs } from './runs.ts';
 
 const MAX_DEPTH = 6;
 

@@ -2,22 +2,22 @@
  * Decides whether a violation is exact. Every report of a checker and of the monitor passes through `findGuess`: an exact violation is
  * a finding, and any other leaves the lock undecided, with the place of the guess.
  */
-import type { Located } from '../../explore/call-stack.js';
-import { localSite } from '../../explore/sites.js';
-import { BASES, type Caveat } from '../../knowledge/basis.js';
-import { listFactsOf, type ViolationName } from '../../knowledge/defects.js';
-import type { Fact } from '../../knowledge/facts.js';
-import type { KeyOnPath } from '../../lock/key-on-path.js';
-import type { Node } from '../../syntax.js';
-import type { Witness } from '../context.js';
-import { findCut, type Absence } from './cut-runs.js';
-import { findIdleCommands } from './handed-functions.js';
-import { findUnseenCourse } from './lifetime.js';
-import { findOpaqueHandling } from './opaque-tests.js';
-import { findLetExpire, findTimerRecipient, findUnreadReleaser, findUnreadScheduler } from './release.js';
-import { findUnreadGuard, findUnreadOwnerCheck } from './reply.js';
-import { completeWitness, type Runs } from './runs.js';
-import { findRelayedValue, findUnreadOperand, findUnreadOptions } from './values.js';
+import type { Located } from '../../explore/call-stack.ts';
+import { localSite } from '../../explore/sites.ts';
+import { BASES, type Caveat } from '../../knowledge/basis.ts';
+import { listFactsOf, type ViolationName } from '../../knowledge/defects.ts';
+import type { Fact } from '../../knowledge/facts.ts';
+import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import type { Node } from '../../syntax.ts';
+import type { Witness } from '../context.ts';
+import { findCut, type Absence } from './cut-runs.ts';
+import { findIdleCommands } from './handed-functions.ts';
+import { findUnseenCourse } from './lifetime.ts';
+import { findOpaqueHandling } from './opaque-tests.ts';
+import { findLetExpire, findTimerRecipient, findUnreadReleaser, findUnreadScheduler } from './release.ts';
+import { findUnreadGuard, findUnreadOwnerCheck } from './reply.ts';
+import { completeWitness, type Runs } from './runs.ts';
+import { findRelayedValue, findUnreadOperand, findUnreadOptions } from './values.ts';
 
 interface FactCheck {
   readonly find: (runs: Runs) => Located | undefined;

@@ -1,11 +1,11 @@
 /** Recognises the tests of a reply that a run cannot evaluate. */
-import { isFlippedIn, listTestsOf } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Branch, TraceEvent } from '../../interpreter/run.js';
-import { runContended, type ContendedRun } from '../../lock/contended-run.js';
-import type { Command } from '../../models/redis/server.js';
-import type { KeyContext } from '../context.js';
-import type { Runs } from './runs.js';
+import { isFlippedIn, listTestsOf } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Branch, TraceEvent } from '../../interpreter/run.ts';
+import { runContended, type ContendedRun } from '../../lock/contended-run.ts';
+import type { Command } from '../../models/redis/server.ts';
+import type { KeyContext } from '../context.ts';
+import type { Runs } from './runs.ts';
 
 /** The conditions on a reply that could not be evaluated, as in `reply.equalsIgnoreCase("ok")`. */
 export const listOpaqueTests = ({ reply, eventIndex }: Command, trace: Trace): Branch[] =>

@@ -1,14 +1,14 @@
 /** Unread code may remember a reply, as in `machine.send({ isHeld }); if (!machine.matches('held')) return`. */
-import type { Located } from '../../explore/call-stack.js';
-import type { Trace } from '../../explore/trace.js';
-import { isArgument } from '../../interpreter/approximations.js';
-import type { Branch } from '../../interpreter/run.js';
-import { derivesFrom, fingerprintAll, restsOn, type Guess, type Value } from '../../interpreter/values.js';
-import { isLogMethod } from '../../knowledge/logging.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import type { Command } from '../../models/redis/server.js';
-import { lastName } from '../../syntax.js';
-import { listExclusive, listInformed } from './runs.js';
+import type { Located } from '../../explore/call-stack.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isArgument } from '../../interpreter/approximations.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { derivesFrom, fingerprintAll, restsOn, type Guess, type Value } from '../../interpreter/values.ts';
+import { isLogMethod } from '../../knowledge/logging.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { lastName } from '../../syntax.ts';
+import { listExclusive, listInformed } from './runs.ts';
 
 /**
  * The call that tells unread code of the reply, before both runs ask such code.

@@ -1,17 +1,17 @@
 /** The guesses behind "nothing releases the lock", "nothing stops the timer" and "the release comes too early". */
-import { hasSameCalls, type Located } from '../../explore/call-stack.js';
-import { isSettled } from '../../explore/trace-queries.js';
-import { isArgument } from '../../interpreter/approximations.js';
-import type { Branch } from '../../interpreter/run.js';
-import { hasFresh, isCallResult, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
-import { runContended } from '../../lock/contended-run.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { calledName } from '../../syntax.js';
-import { carriesLock } from '../exits/handover.js';
-import { findReleaseInStep } from '../section/section.js';
-import { findUnreadCaller, isKnownWrapper, listReachable } from './handed-functions.js';
-import { findRememberedReply } from './receivers.js';
-import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.js';
+import { hasSameCalls, type Located } from '../../explore/call-stack.ts';
+import { isSettled } from '../../explore/trace-queries.ts';
+import { isArgument } from '../../interpreter/approximations.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { hasFresh, isCallResult, leavesOf, type Guess, type Value } from '../../interpreter/values.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { calledName } from '../../syntax.ts';
+import { carriesLock } from '../exits/handover.ts';
+import { findReleaseInStep } from '../section/section.ts';
+import { findUnreadCaller, isKnownWrapper, listReachable } from './handed-functions.ts';
+import { findRememberedReply } from './receivers.ts';
+import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.ts';
 
 /** Unread code may release a lock that it is given. It may also be what has made the run take the holder for a refused request. */
 export const findUnreadReleaser = (runs: Runs): Located | undefined =>

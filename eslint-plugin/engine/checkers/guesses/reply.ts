@@ -1,17 +1,17 @@
 /** "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. */
-import { callStack, listSites, type Located } from '../../explore/call-stack.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { isParameter, restsOn, somePart, type Guess, type Value } from '../../interpreter/values.js';
-import { isLogMethod, returnsNormally } from '../../knowledge/logging.js';
-import { isSameKey } from '../../lock/key.js';
-import { isDetached, isDiscarded } from '../../lock/promise-use.js';
-import { triesToRelease } from '../../lock/uses.js';
-import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.js';
-import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
-import { isWaitedFor, listIdleFunctions } from './handed-functions.js';
-import { findRememberedReply } from './receivers.js';
-import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.js';
+import { callStack, listSites, type Located } from '../../explore/call-stack.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { isParameter, restsOn, somePart, type Guess, type Value } from '../../interpreter/values.ts';
+import { isLogMethod, returnsNormally } from '../../knowledge/logging.ts';
+import { isSameKey } from '../../lock/key.ts';
+import { isDetached, isDiscarded } from '../../lock/promise-use.ts';
+import { triesToRelease } from '../../lock/uses.ts';
+import { dependsOnInput, isSpecificPattern } from '../../models/redis/keys.ts';
+import { ancestorsOf, contains, lastName, type Node } from '../../syntax.ts';
+import { isWaitedFor, listIdleFunctions } from './handed-functions.ts';
+import { findRememberedReply } from './receivers.ts';
+import { listBranchesOn, listExclusive, listInformed, type Runs } from './runs.ts';
 
 export function findUnreadGuard(runs: Runs): Located | undefined {
   const { usual, faulted, offence, refusal, lock } = runs;

@@ -1,17 +1,17 @@
 /** The two runs behind a violation, and the unread code that can tell them apart. */
-import type { Trace } from '../../explore/trace.js';
-import { isArgument } from '../../interpreter/approximations.js';
-import type { Branch } from '../../interpreter/run.js';
-import { restsOn, somePart, type Guess, type Value } from '../../interpreter/values.js';
-import type { Fact } from '../../knowledge/facts.js';
-import { runContended } from '../../lock/contended-run.js';
-import type { KeyOnPath } from '../../lock/key-on-path.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { listWork, mayChangeData } from '../../lock/work.js';
-import { once } from '../../memoize.js';
-import type { Witness } from '../context.js';
-import { isAwaitedChange } from '../excludes/refusal.js';
-import { listReachable } from './handed-functions.js';
+import type { Trace } from '../../explore/trace.ts';
+import { isArgument } from '../../interpreter/approximations.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { restsOn, somePart, type Guess, type Value } from '../../interpreter/values.ts';
+import type { Fact } from '../../knowledge/facts.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { listWork, mayChangeData } from '../../lock/work.ts';
+import { once } from '../../memoize.ts';
+import type { Witness } from '../context.ts';
+import { isAwaitedChange } from '../excludes/refusal.ts';
+import { listReachable } from './handed-functions.ts';
 
 export interface Runs extends Required<Omit<Witness, 'facts'>> {
   readonly lock: KeyOnPath;

@@ -1,9 +1,9 @@
 /** An argument that cannot be read may contain anything: a unique token, the acquire's value, or an NX. */
-import { initialValue } from '../../explore/commands.js';
-import { leavesOf, restsOn, type Guess } from '../../interpreter/values.js';
-import { hasUnreadOption, spreadsUnreadOptions } from '../../models/redis/arguments.js';
-import type { Command } from '../../models/redis/server.js';
-import type { Runs } from './runs.js';
+import { initialValue } from '../../explore/commands.ts';
+import { leavesOf, restsOn, type Guess } from '../../interpreter/values.ts';
+import { hasUnreadOption, spreadsUnreadOptions } from '../../models/redis/arguments.ts';
+import type { Command } from '../../models/redis/server.ts';
+import type { Runs } from './runs.ts';
 
 export const findRelayedValue = ({ lock }: Runs): Guess | undefined => {
   const value = initialValue(lock.keyState);

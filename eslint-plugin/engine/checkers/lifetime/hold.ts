@@ -1,20 +1,20 @@
 /** Recognises a hold: a request keeps its key, and a later request ends it. */
-import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { hasIdleRelease } from '../../classify/holds.js';
-import { callStack, entryCallOf } from '../../explore/call-stack.js';
-import { comparesToken } from '../../explore/commands.js';
-import { isSameRequest, isSettled, passesToCall } from '../../explore/trace-queries.js';
-import { routeHandlerOf } from '../../interpreter/external-calls.js';
-import { derivesFrom, isParameter, leavesOf } from '../../interpreter/values.js';
-import type { Course } from '../../lock/course.js';
-import type { KeyOnPath } from '../../lock/key-on-path.js';
-import { listMissedDeletes } from '../../lock/key.js';
-import { isRead } from '../../lock/stored-value.js';
-import { tracesWithKey } from '../../lock/trace-index.js';
-import { hasEffect, triesToRelease } from '../../lock/uses.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { contains } from '../../syntax.js';
-import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../../lock/token-sources.js';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.ts';
+import { hasIdleRelease } from '../../classify/holds.ts';
+import { callStack, entryCallOf } from '../../explore/call-stack.ts';
+import { comparesToken } from '../../explore/commands.ts';
+import { isSameRequest, isSettled, passesToCall } from '../../explore/trace-queries.ts';
+import { routeHandlerOf } from '../../interpreter/external-calls.ts';
+import { derivesFrom, isParameter, leavesOf } from '../../interpreter/values.ts';
+import type { Course } from '../../lock/course.ts';
+import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import { listMissedDeletes } from '../../lock/key.ts';
+import { isRead } from '../../lock/stored-value.ts';
+import { tracesWithKey } from '../../lock/trace-index.ts';
+import { hasEffect, triesToRelease } from '../../lock/uses.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { contains } from '../../syntax.ts';
+import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../../lock/token-sources.ts';
 
 /**
  * An `acquire(key)` helper returns with its key held too, but its caller goes on to work and release. A whole request answers a

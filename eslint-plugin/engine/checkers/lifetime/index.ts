@@ -1,15 +1,15 @@
 /** Decides whether a lock is a section, a hold or a leadership, from all paths of the request that acquires it. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { creationKind } from '../../explore/commands.js';
-import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.js';
-import { describeCourse } from '../../lock/course.js';
-import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
-import { areReadAlike } from '../../lock/key.js';
-import { findKeepingCourse, listRoles, type ReleaseRole } from '../../lock/releases.js';
-import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.js';
-import type { KeyState } from '../../models/redis/server.js';
-import { isEndedLater, isKeptForLater } from './hold.js';
-import { isLeadership } from './leadership.js';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { creationKind } from '../../explore/commands.ts';
+import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.ts';
+import { describeCourse } from '../../lock/course.ts';
+import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.ts';
+import { areReadAlike } from '../../lock/key.ts';
+import { findKeepingCourse, listRoles, type ReleaseRole } from '../../lock/releases.ts';
+import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import { isEndedLater, isKeptForLater } from './hold.ts';
+import { isLeadership } from './leadership.ts';
 
 export interface Life {
   readonly lifetime: Lifetime;

@@ -1,19 +1,19 @@
 /** Recognises a leadership: a process keeps its key beyond the call that acquires it, and renews it by itself. */
-import { isHeartbeat } from '../../classify/behaviour.js';
-import { callStack, entryCallOf } from '../../explore/call-stack.js';
-import { callerNames } from '../../explore/names.js';
-import { isCallResult, somePart, type Value } from '../../interpreter/values.js';
-import { isElectionName } from '../../knowledge/concurrency.js';
-import type { Course } from '../../lock/course.js';
-import { mutationsOf, type KeyOnPath } from '../../lock/key-on-path.js';
-import { inputsOf } from '../../lock/stored-value.js';
-import { hasEffect } from '../../lock/uses.js';
-import { dependsOnInput } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
-import { lastName } from '../../syntax.js';
-import { findUnreadCaller } from '../guesses/handed-functions.js';
-import { makerOf } from '../../lock/token-sources.js';
-import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.js';
+import { isHeartbeat } from '../../classify/behaviour.ts';
+import { callStack, entryCallOf } from '../../explore/call-stack.ts';
+import { callerNames } from '../../explore/names.ts';
+import { isCallResult, somePart, type Value } from '../../interpreter/values.ts';
+import { isElectionName } from '../../knowledge/concurrency.ts';
+import type { Course } from '../../lock/course.ts';
+import { mutationsOf, type KeyOnPath } from '../../lock/key-on-path.ts';
+import { inputsOf } from '../../lock/stored-value.ts';
+import { hasEffect } from '../../lock/uses.ts';
+import { dependsOnInput } from '../../models/redis/keys.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { lastName } from '../../syntax.ts';
+import { findUnreadCaller } from '../guesses/handed-functions.ts';
+import { makerOf } from '../../lock/token-sources.ts';
+import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.ts';
 
 interface Paths {
   readonly courses: readonly Course[];

@@ -1,41 +1,41 @@
 /** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
-import { isHeartbeat } from '../../classify/behaviour.js';
-import { callStack, enclosingHandler, locateEvent } from '../../explore/call-stack.js';
-import { isToken } from '../../explore/candidates.js';
-import { comparesToken, namesKey, readsKey, wasRefused } from '../../explore/commands.js';
-import { readsValue } from '../../explore/control-dependence.js';
-import { flipBranch } from '../../explore/plan.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { callsReturningReply, constantsIn, replySites } from '../../explore/reply-flow.js';
-import { localSite } from '../../explore/sites.js';
-import { stepIndexOf } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { countOccurrences } from '../../groups.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { Activation } from '../../interpreter/scope.js';
-import { isClock, leavesOf, somePart, type Instance, type Value } from '../../interpreter/values.js';
-import { LIBRARIES } from '../../knowledge/libraries.js';
-import { eventIds } from '../../lock/contended-run.js';
-import { replayExpiry } from '../../lock/key-on-path.js';
-import { hasEffect, isPartOfAcquire } from '../../lock/uses.js';
-import { outlineScript } from '../../lua/standalone/outline.js';
-import { someInput } from '../../models/databases/queries.js';
-import { causes, type Command, type KeyState } from '../../models/redis/server.js';
-import { contains, lastName } from '../../syntax.js';
-import type { KeyContext } from '../context.js';
-import { listOpaqueTests } from '../guesses/opaque-tests.js';
-import { findGuess } from '../guesses/index.js';
-import { findUnreadGuard } from '../guesses/reply.js';
-import { completeWitness } from '../guesses/runs.js';
-import { followCalls } from '../section/replays.js';
+import { isHeartbeat } from '../../classify/behaviour.ts';
+import { callStack, enclosingHandler, locateEvent } from '../../explore/call-stack.ts';
+import { isToken } from '../../explore/candidates.ts';
+import { comparesToken, namesKey, readsKey, wasRefused } from '../../explore/commands.ts';
+import { readsValue } from '../../explore/control-dependence.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { callsReturningReply, constantsIn, replySites } from '../../explore/reply-flow.ts';
+import { localSite } from '../../explore/sites.ts';
+import { stepIndexOf } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { countOccurrences } from '../../groups.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { Activation } from '../../interpreter/scope.ts';
+import { isClock, leavesOf, somePart, type Instance, type Value } from '../../interpreter/values.ts';
+import { LIBRARIES } from '../../knowledge/libraries.ts';
+import { eventIds } from '../../lock/contended-run.ts';
+import { replayExpiry } from '../../lock/key-on-path.ts';
+import { hasEffect, isPartOfAcquire } from '../../lock/uses.ts';
+import { outlineScript } from '../../lua/standalone/outline.ts';
+import { someInput } from '../../models/databases/queries.ts';
+import { causes, type Command, type KeyState } from '../../models/redis/server.ts';
+import { contains, lastName } from '../../syntax.ts';
+import type { KeyContext } from '../context.ts';
+import { listOpaqueTests } from '../guesses/opaque-tests.ts';
+import { findGuess } from '../guesses/index.ts';
+import { findUnreadGuard } from '../guesses/reply.ts';
+import { completeWitness } from '../guesses/runs.ts';
+import { followCalls } from '../section/replays.ts';
 import {
   backsOut,
   isBestEffort,
   isReleasedWithoutWork,
   isSweep,
   startsCooldown,
-} from './inconsequential-loss.js';
-import { findLateCheck, withFurtherRound } from './late-check.js';
+} from './inconsequential-loss.ts';
+import { findLateCheck, withFurtherRound } from './late-check.ts';
 
 export function checkIgnoredLoss(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;

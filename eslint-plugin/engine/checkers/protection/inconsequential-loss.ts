@@ -1,17 +1,17 @@
 /** Recognises releases and renewals whose result the program may ignore, because a lost lease would have harmed no work. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { hasCall } from '../../classify/behaviour.js';
-import { callStack, commonCall, entryOf, siteWithin } from '../../explore/call-stack.js';
-import { catchAround } from '../../explore/failures.js';
-import { isAfterScan, listChoices, stepIndexOf } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { isReleaseName } from '../../knowledge/vocabulary.js';
-import { handlesFailure } from '../../lock/releases.js';
-import { hasEffect, type KeyUse } from '../../lock/uses.js';
-import { listWorkEvents, workUnder } from '../../lock/work.js';
-import { isWrite, queriesOf } from '../../models/databases/queries.js';
-import { msOfTtl } from '../../models/redis/commands.js';
-import { causes, type Command, type KeyState } from '../../models/redis/server.js';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { hasCall } from '../../classify/behaviour.ts';
+import { callStack, commonCall, entryOf, siteWithin } from '../../explore/call-stack.ts';
+import { catchAround } from '../../explore/failures.ts';
+import { isAfterScan, listChoices, stepIndexOf } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isReleaseName } from '../../knowledge/vocabulary.ts';
+import { handlesFailure } from '../../lock/releases.ts';
+import { hasEffect, type KeyUse } from '../../lock/uses.ts';
+import { listWorkEvents, workUnder } from '../../lock/work.ts';
+import { isWrite, queriesOf } from '../../models/databases/queries.ts';
+import { msOfTtl } from '../../models/redis/commands.ts';
+import { causes, type Command, type KeyState } from '../../models/redis/server.ts';
 import {
   ancestorsOf,
   contains,
@@ -24,8 +24,8 @@ import {
   type FunctionNode,
   type Node,
   type Statement,
-} from '../../syntax.js';
-import type { KeyContext } from '../context.js';
+} from '../../syntax.ts';
+import type { KeyContext } from '../context.ts';
 
 /**
  * True for a function that only finds out whether the lock is free, or waits until it is: between its acquire and its release, it at

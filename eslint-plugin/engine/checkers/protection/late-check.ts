@@ -6,17 +6,17 @@
  *       await save(row);
  *     }
  */
-import { callStack, enclosingHandler, listSites } from '../../explore/call-stack.js';
-import { flipBranch } from '../../explore/plan.js';
-import { isSettled, settledAt } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { countOccurrences } from '../../groups.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import type { Branch, TraceEvent } from '../../interpreter/run.js';
-import { partsOf, somePart, type Value } from '../../interpreter/values.js';
-import { hasEffect } from '../../lock/uses.js';
-import { listWorkEvents } from '../../lock/work.js';
-import type { Command } from '../../models/redis/server.js';
+import { callStack, enclosingHandler, listSites } from '../../explore/call-stack.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { isSettled, settledAt } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { countOccurrences } from '../../groups.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import type { Branch, TraceEvent } from '../../interpreter/run.ts';
+import { partsOf, somePart, type Value } from '../../interpreter/values.ts';
+import { hasEffect } from '../../lock/uses.ts';
+import { listWorkEvents } from '../../lock/work.ts';
+import type { Command } from '../../models/redis/server.ts';
 import {
   ancestorsInFunction,
   contains,
@@ -27,8 +27,8 @@ import {
   lastName,
   nodesOfType,
   type Node,
-} from '../../syntax.js';
-import type { KeyContext, Witness } from '../context.js';
+} from '../../syntax.ts';
+import type { KeyContext, Witness } from '../context.ts';
 
 /** One path without a loss, and the same path with a refused renewal. */
 interface LossRuns {

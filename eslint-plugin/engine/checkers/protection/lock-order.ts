@@ -1,10 +1,10 @@
 /** Reports two locks that one path acquires as X, Y and another as Y, X. Each request then holds what the other needs. */
-import { groupBy } from '../../groups.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
-import { isSpecificPattern } from '../../models/redis/keys.js';
-import { lastName } from '../../syntax.js';
-import { acquireSite, reportOrder, type Section } from '../section/section.js';
-import { isAcquiredInside } from './nested-acquire.js';
+import { groupBy } from '../../groups.ts';
+import { derivesFrom, leavesOf } from '../../interpreter/values.ts';
+import { isSpecificPattern } from '../../models/redis/keys.ts';
+import { lastName } from '../../syntax.ts';
+import { acquireSite, reportOrder, type Section } from '../section/section.ts';
+import { isAcquiredInside } from './nested-acquire.ts';
 
 interface Nesting {
   readonly outer: Section;

@@ -4,21 +4,21 @@
  *     await sleep(6000); await sleep(6000);      sleeps in sequence add up, so the second is reported
  *     await http.get(url, { timeout: 30000 });   a timeout is only a limit, so each counts by itself
  */
-import { callsBelow, locateEvent, sitesBelow, type Located } from '../../explore/call-stack.js';
-import { localSite } from '../../explore/sites.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import type { Delay, TraceEvent } from '../../interpreter/run.js';
-import { propertyIn, type Value } from '../../interpreter/values.js';
-import { REQUEST_SDKS } from '../../knowledge/durations.js';
-import { createsLastingThing } from '../../knowledge/vocabulary.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { tracesWithKey } from '../../lock/trace-index.js';
-import { ancestorsOf, boundNames, contains, functionAround, lastName, type Node } from '../../syntax.js';
-import { timeToLive } from '../ends/time-to-live.js';
-import { SHORTEST_TTL_MS } from '../ends/ttl-unit.js';
-import { combinatorAround, isIteration } from '../section/async-calls.js';
-import { isSideTask, isUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
-import { sourcesOf } from '../section/sources.js';
+import { callsBelow, locateEvent, sitesBelow, type Located } from '../../explore/call-stack.ts';
+import { localSite } from '../../explore/sites.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import type { Delay, TraceEvent } from '../../interpreter/run.ts';
+import { propertyIn, type Value } from '../../interpreter/values.ts';
+import { REQUEST_SDKS } from '../../knowledge/durations.ts';
+import { createsLastingThing } from '../../knowledge/vocabulary.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { tracesWithKey } from '../../lock/trace-index.ts';
+import { ancestorsOf, boundNames, contains, functionAround, lastName, type Node } from '../../syntax.ts';
+import { timeToLive } from '../ends/time-to-live.ts';
+import { SHORTEST_TTL_MS } from '../ends/ttl-unit.ts';
+import { combinatorAround, isIteration } from '../section/async-calls.ts';
+import { isSideTask, isUnderLock, reportOrder, siteIn, type Section } from '../section/section.ts';
+import { sourcesOf } from '../section/sources.ts';
 
 interface Wait extends Omit<Delay, 'endedAt'> {
   /** False for a timeout. */

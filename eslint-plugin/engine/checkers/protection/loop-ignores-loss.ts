@@ -1,6 +1,6 @@
 /** Reports a loop under a library's lock that never checks the library's loss signal. */
-import { ancestorsOf, isTransparent, type Node } from '../../syntax.js';
-import type { LockContext } from '../context.js';
+import { ancestorsOf, isTransparent, type Node } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
 
 export function checkLoopIgnoresLoss({ baselineTrace, keyState, uses, report }: LockContext): void {
   const { acquire } = keyState;

@@ -1,15 +1,15 @@
 /** Reports the order acquire, acquire of the same key, release: a lock that is not re-entrant refuses its own holder. */
-import { callsBelow, callStack, commonCall, locateEvent } from '../../explore/call-stack.js';
-import { creationKind } from '../../explore/commands.js';
-import { localSite } from '../../explore/sites.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, isParameter } from '../../interpreter/values.js';
-import { isDetached } from '../../lock/promise-use.js';
-import { hasEffect, type KeyUse } from '../../lock/uses.js';
-import { completionOf } from '../../models/databases/transactions.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
-import { contains } from '../../syntax.js';
+import { callsBelow, callStack, commonCall, locateEvent } from '../../explore/call-stack.ts';
+import { creationKind } from '../../explore/commands.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { derivesFrom, isParameter } from '../../interpreter/values.ts';
+import { isDetached } from '../../lock/promise-use.ts';
+import { hasEffect, type KeyUse } from '../../lock/uses.ts';
+import { completionOf } from '../../models/databases/transactions.ts';
+import { symbolicKeyOf } from '../../models/redis/keys.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { contains } from '../../syntax.ts';
 import {
   authorOf,
   describeOrder,
@@ -17,8 +17,8 @@ import {
   isUnderLock,
   siteIn,
   type Section,
-} from '../section/section.js';
-import { classOf } from '../spares-successor/two-requests/lifetimes.js';
+} from '../section/section.ts';
+import { classOf } from '../spares-successor/two-requests/lifetimes.ts';
 
 export function checkNestedAcquire(section: Section): void {
   // A process campaigns again and again, and a refusal only tells it that there is a leader.

@@ -1,12 +1,12 @@
 /** Reports the order acquire, write, release, commit: the next holder cannot see the write yet. */
-import { locateEvent } from '../../explore/call-stack.js';
-import { localSite } from '../../explore/sites.js';
-import { propertyIn, type Value } from '../../interpreter/values.js';
-import { isBookkeepingName } from '../../knowledge/orms.js';
-import { isDiscarded } from '../../lock/promise-use.js';
-import { isWrite, methodOf, queriesOf, type Query } from '../../models/databases/queries.js';
-import { isSerializable, transactionOf, type Transaction } from '../../models/databases/transactions.js';
-import { authorOf, queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.js';
+import { locateEvent } from '../../explore/call-stack.ts';
+import { localSite } from '../../explore/sites.ts';
+import { propertyIn, type Value } from '../../interpreter/values.ts';
+import { isBookkeepingName } from '../../knowledge/orms.ts';
+import { isDiscarded } from '../../lock/promise-use.ts';
+import { isWrite, methodOf, queriesOf, type Query } from '../../models/databases/queries.ts';
+import { isSerializable, transactionOf, type Transaction } from '../../models/databases/transactions.ts';
+import { authorOf, queriesUnderLock, reportOrder, siteIn, type Section } from '../section/section.ts';
 
 export function checkReleaseBeforeCommit(section: Section): void {
   const { release, end, baselineTrace } = section;

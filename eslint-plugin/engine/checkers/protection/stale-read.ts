@@ -8,16 +8,16 @@ import {
   entryOf,
   locateEvent,
   type Located,
-} from '../../explore/call-stack.js';
-import { creationKind, readsKey } from '../../explore/commands.js';
-import { localSite } from '../../explore/sites.js';
-import { isSettled, listTestsOf } from '../../explore/trace-queries.js';
-import type { Run } from '../../interpreter/run.js';
-import type { Value } from '../../interpreter/values.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { isIdentityNoun, isStateNoun, nounOf } from '../../knowledge/orms.js';
-import { isDiscarded } from '../../lock/promise-use.js';
-import { hasEffect, listKeyUses } from '../../lock/uses.js';
+} from '../../explore/call-stack.ts';
+import { creationKind, readsKey } from '../../explore/commands.ts';
+import { localSite } from '../../explore/sites.ts';
+import { isSettled, listTestsOf } from '../../explore/trace-queries.ts';
+import type { Run } from '../../interpreter/run.ts';
+import type { Value } from '../../interpreter/values.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { isIdentityNoun, isStateNoun, nounOf } from '../../knowledge/orms.ts';
+import { isDiscarded } from '../../lock/promise-use.ts';
+import { hasEffect, listKeyUses } from '../../lock/uses.ts';
 import {
   isWrite,
   methodOf,
@@ -25,7 +25,7 @@ import {
   readsAmong,
   someInput,
   type Query,
-} from '../../models/databases/queries.js';
+} from '../../models/databases/queries.ts';
 import {
   changesOf,
   fieldsUsed,
@@ -35,7 +35,7 @@ import {
   isSameTable,
   savesResultOf,
   sharesId,
-} from '../../models/databases/records.js';
+} from '../../models/databases/records.ts';
 import {
   changesRecord,
   isUnderLock,
@@ -43,7 +43,7 @@ import {
   reportOrder,
   siteIn,
   type Section,
-} from '../section/section.js';
+} from '../section/section.ts';
 
 export function checkStaleRead(section: Section): void {
   if (!section.release || section.skips.has('staleRead')) return;

@@ -1,8 +1,8 @@
 /** Reports a database update under a lock that would also succeed after the lease has expired. */
-import { lastSegment } from '../../explore/path.js';
-import { isUnconditionalUpdate } from '../../models/databases/updates.js';
-import type { KeyContext } from '../context.js';
-import { findReleaseInStep } from '../section/section.js';
+import { lastSegment } from '../../explore/path.ts';
+import { isUnconditionalUpdate } from '../../models/databases/updates.ts';
+import type { KeyContext } from '../context.ts';
+import { findReleaseInStep } from '../section/section.ts';
 
 export function checkUnguardedWrite({ baselineTrace, keyState, uses, skips, report }: KeyContext): void {
   if (skips.has('unguardedWrite')) return;

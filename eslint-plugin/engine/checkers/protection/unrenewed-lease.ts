@@ -1,11 +1,11 @@
 /** Reports a lease that nothing renews or checks while awaited work writes under it. The work may outlast the TTL. */
-import type { Trace } from '../../explore/trace.js';
-import { hasEffect, isPartOfAcquire } from '../../lock/uses.js';
-import { optionOf } from '../../models/libraries/lease.js';
-import type { LockContext } from '../context.js';
-import { openSection, reportOrder, siteIn, type Section } from '../section/section.js';
-import { listWrites, sectionOf, type HeldKey } from '../section/traced-work.js';
-import { isRenewed } from './long-wait.js';
+import type { Trace } from '../../explore/trace.ts';
+import { hasEffect, isPartOfAcquire } from '../../lock/uses.ts';
+import { optionOf } from '../../models/libraries/lease.ts';
+import type { LockContext } from '../context.ts';
+import { openSection, reportOrder, siteIn, type Section } from '../section/section.ts';
+import { listWrites, sectionOf, type HeldKey } from '../section/traced-work.ts';
+import { isRenewed } from './long-wait.ts';
 
 export function checkUnrenewedLease(lock: LockContext): void {
   if (lock.skips.has('unrenewedLease')) return;

@@ -1,7 +1,7 @@
 /** Reports a release whose signal or context is cancelled, or may be by then: it is never sent, and the lock stays held. */
-import { commandsWith } from '../../lock/uses.js';
-import type { LockContext } from '../context.js';
-import { undoesAcquire } from '../protection/ignored-loss.js';
+import { commandsWith } from '../../lock/uses.ts';
+import type { LockContext } from '../context.ts';
+import { undoesAcquire } from '../protection/ignored-loss.ts';
 
 export function checkAbortedRelease({ keyState, traces, uses, report }: LockContext): void {
   for (const release of commandsWith(uses, 'delete'))

@@ -1,11 +1,11 @@
 /** Reports a release whose rejection nothing can handle. Node.js ends the process on such a rejection. */
-import type { Located } from '../../explore/call-stack.js';
-import { catchAround } from '../../explore/failures.js';
-import { LIBRARIES } from '../../knowledge/libraries.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import type { Command } from '../../models/redis/server.js';
-import { calledName, contains, receiverName, type Node } from '../../syntax.js';
-import { reportOrder, type Section } from '../section/section.js';
+import type { Located } from '../../explore/call-stack.ts';
+import { catchAround } from '../../explore/failures.ts';
+import { LIBRARIES } from '../../knowledge/libraries.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { calledName, contains, receiverName, type Node } from '../../syntax.ts';
+import { reportOrder, type Section } from '../section/section.ts';
 
 export function checkFloatingRelease(section: Section): void {
   const { release, keyState, owner } = section;

@@ -1,25 +1,25 @@
 /** Finds a release that is sent and leaves its key in place, although the run knows the key, the token and the whole script. */
-import { isBlankKey } from '../../classify/later-requests.js';
-import { commonCall, enclosingHandler, siteWithin } from '../../explore/call-stack.js';
-import { actsOn, comparesToken, failsToDelete } from '../../explore/commands.js';
-import { callerNames } from '../../explore/names.js';
-import { isSettled } from '../../explore/trace-queries.js';
-import { isSameText } from '../../interpreter/spelling.js';
-import { derivesFrom, type Value } from '../../interpreter/values.js';
-import type { ReleaseFault } from '../../knowledge/defects.js';
-import { isReleaseName } from '../../knowledge/vocabulary.js';
-import { isOfHolder, type KeyOnPath } from '../../lock/key-on-path.js';
-import { containsFreshRandom, listRandomParts } from '../../lock/stored-value.js';
-import { analyzeScript } from '../../lua/standalone/analyze.js';
-import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
-import { causes, type Command, type KeyState } from '../../models/redis/server.js';
-import { isInFinally } from '../../syntax.js';
-import type { Report } from '../context.js';
-import { isOwnershipPassedOn } from '../exits/handover.js';
-import { siteIn } from '../section/section.js';
-import { maySpellPrefix } from './other-key.js';
-import { isDelete, isUnreadScript, listScriptBranches, mayDelete } from './scripts.js';
+import { isBlankKey } from '../../classify/later-requests.ts';
+import { commonCall, enclosingHandler, siteWithin } from '../../explore/call-stack.ts';
+import { actsOn, comparesToken, failsToDelete } from '../../explore/commands.ts';
+import { callerNames } from '../../explore/names.ts';
+import { isSettled } from '../../explore/trace-queries.ts';
+import { isSameText } from '../../interpreter/spelling.ts';
+import { derivesFrom, type Value } from '../../interpreter/values.ts';
+import type { ReleaseFault } from '../../knowledge/defects.ts';
+import { isReleaseName } from '../../knowledge/vocabulary.ts';
+import { isOfHolder, type KeyOnPath } from '../../lock/key-on-path.ts';
+import { containsFreshRandom, listRandomParts } from '../../lock/stored-value.ts';
+import { analyzeScript } from '../../lua/standalone/analyze.ts';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.ts';
+import { symbolicKeyOf } from '../../models/redis/keys.ts';
+import { causes, type Command, type KeyState } from '../../models/redis/server.ts';
+import { isInFinally } from '../../syntax.ts';
+import type { Report } from '../context.ts';
+import { isOwnershipPassedOn } from '../exits/handover.ts';
+import { siteIn } from '../section/section.ts';
+import { maySpellPrefix } from './other-key.ts';
+import { isDelete, isUnreadScript, listScriptBranches, mayDelete } from './scripts.ts';
 
 /** The last command that the holder sends with its token, if it is meant as the release and cannot be one. */
 export function findIdleRelease(path: KeyOnPath): Command | undefined {

@@ -1,6 +1,6 @@
 /** Reports a method that the installed version of a lock library lacks: the call throws and the lock stays held. */
-import { hasEffect } from '../../lock/uses.js';
-import type { LockContext } from '../context.js';
+import { hasEffect } from '../../lock/uses.ts';
+import type { LockContext } from '../context.ts';
 
 export function checkMissingMethod({ uses, report }: LockContext): void {
   for (const use of uses)

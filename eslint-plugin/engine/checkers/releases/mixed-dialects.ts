@@ -1,8 +1,8 @@
 /** Withholds the pass from a lock whose commands no single client accepts. With a known client, a rule names the wrong one. */
-import { localSite } from '../../explore/sites.js';
-import type { Command } from '../../models/redis/server.js';
-import { calledName } from '../../syntax.js';
-import type { LockContext } from '../context.js';
+import { localSite } from '../../explore/sites.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { calledName } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
 
 export function checkMixedDialects({ keyState, uses, baselineTrace, restOn }: LockContext): void {
   const { acquire } = keyState;

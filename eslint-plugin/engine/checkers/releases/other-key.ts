@@ -1,21 +1,21 @@
 /** Finds a release whose key is a misspelling of the acquired one, such as `id` for `order:${id}`. The lock then stays held. */
-import { commonCall, siteWithin } from '../../explore/call-stack.js';
-import { comparesToken, creationKind, failsToDelete } from '../../explore/commands.js';
-import { callerNames } from '../../explore/names.js';
-import { isSameRequest, passesToCall } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { isSameText } from '../../interpreter/spelling.js';
-import type { Value } from '../../interpreter/values.js';
-import { hasLockWord, isReleaseName, namesLockKey } from '../../knowledge/vocabulary.js';
-import type { KeyOnPath } from '../../lock/key-on-path.js';
-import type { KeyUse } from '../../lock/uses.js';
-import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import { differInKeyPrefix } from '../../models/redis/connections.js';
-import { dependsOnInput, isSuffixOf, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { isInFinally, receiverName } from '../../syntax.js';
-import type { Report } from '../context.js';
-import { siteIn } from '../section/section.js';
+import { commonCall, siteWithin } from '../../explore/call-stack.ts';
+import { comparesToken, creationKind, failsToDelete } from '../../explore/commands.ts';
+import { callerNames } from '../../explore/names.ts';
+import { isSameRequest, passesToCall } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isSameText } from '../../interpreter/spelling.ts';
+import type { Value } from '../../interpreter/values.ts';
+import { hasLockWord, isReleaseName, namesLockKey } from '../../knowledge/vocabulary.ts';
+import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import type { KeyUse } from '../../lock/uses.ts';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.ts';
+import { differInKeyPrefix } from '../../models/redis/connections.ts';
+import { dependsOnInput, isSuffixOf, patternOf, symbolicKeyOf } from '../../models/redis/keys.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { isInFinally, receiverName } from '../../syntax.ts';
+import type { Report } from '../context.ts';
+import { siteIn } from '../section/section.ts';
 
 /** @param acquired the patterns of all keys that the file acquires. A release of one of those serves another acquire. */
 export function findMisdirectedRelease(path: KeyOnPath, acquired: ReadonlySet<string>): Command | undefined {

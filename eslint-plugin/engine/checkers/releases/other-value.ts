@@ -1,20 +1,20 @@
 /** Finds a release that compares the stored value with one that it can never equal. The lock then stays held. */
-import { argumentNode } from '../../explore/arguments.js';
-import { callStack, commonCall, entryCallOf } from '../../explore/call-stack.js';
-import { readsValue } from '../../explore/control-dependence.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { isSameRequest, passesToCall } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { isSameText } from '../../interpreter/spelling.js';
-import { OMITTED } from '../../interpreter/steering.js';
-import { derivesFrom, isApproximate, type Fresh, type Value } from '../../interpreter/values.js';
-import { dialectOf, libraryOfPackage } from '../../knowledge/clients.js';
-import type { KeyOnPath } from '../../lock/key-on-path.js';
-import { isMadeOfInputs, listRandomParts } from '../../lock/stored-value.js';
-import { triesToRelease } from '../../lock/uses.js';
-import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.js';
+import { argumentNode } from '../../explore/arguments.ts';
+import { callStack, commonCall, entryCallOf } from '../../explore/call-stack.ts';
+import { readsValue } from '../../explore/control-dependence.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { isSameRequest, passesToCall } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isSameText } from '../../interpreter/spelling.ts';
+import { OMITTED } from '../../interpreter/steering.ts';
+import { derivesFrom, isApproximate, type Fresh, type Value } from '../../interpreter/values.ts';
+import { dialectOf, libraryOfPackage } from '../../knowledge/clients.ts';
+import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import { isMadeOfInputs, listRandomParts } from '../../lock/stored-value.ts';
+import { triesToRelease } from '../../lock/uses.ts';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.ts';
+import { symbolicKeyOf } from '../../models/redis/keys.ts';
+import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.ts';
 import {
   ancestorsInFunction,
   ancestorsOf,
@@ -24,9 +24,9 @@ import {
   nodesWithin,
   type Node,
   type TSESTree,
-} from '../../syntax.js';
-import type { Report } from '../context.js';
-import { siteIn } from '../section/section.js';
+} from '../../syntax.ts';
+import type { Report } from '../context.ts';
+import { siteIn } from '../section/section.ts';
 
 /** A release of a key that its own request holds, with the comparisons that decide it. */
 export interface GuardedRelease {

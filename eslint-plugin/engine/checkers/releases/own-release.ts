@@ -1,31 +1,31 @@
 /** Reports a lock that its own request cannot free: the release names another key, compares another value, deletes nothing or is never sent. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isOfRefusedCall } from '../../classify/behaviour.js';
-import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../../classify/index.js';
-import { comparesToken, creationKind, readsKey } from '../../explore/commands.js';
-import { readsValue } from '../../explore/control-dependence.js';
-import { callerNames } from '../../explore/names.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Value } from '../../interpreter/values.js';
-import { hasLockWord } from '../../knowledge/vocabulary.js';
-import { isOfHolder, keyOnPath, type KeyOnPath } from '../../lock/key-on-path.js';
-import { containsFreshRandom } from '../../lock/stored-value.js';
-import { hasEffect, triesToRelease, type KeyUse } from '../../lock/uses.js';
-import { patternOf } from '../../models/redis/keys.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import type { KeyContext, Report } from '../context.js';
-import { findUnusedToken } from '../exits/unused-token.js';
-import { idOfCaller } from '../lifetime/index.js';
-import { findHomeOfRelease } from '../result/homes.js';
-import { describeIdleRelease, findIdleRelease } from './idle-release.js';
-import { describeOtherKey, findMisdirectedRelease } from './other-key.js';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { isOfRefusedCall } from '../../classify/behaviour.ts';
+import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../../classify/index.ts';
+import { comparesToken, creationKind, readsKey } from '../../explore/commands.ts';
+import { readsValue } from '../../explore/control-dependence.ts';
+import { callerNames } from '../../explore/names.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Value } from '../../interpreter/values.ts';
+import { hasLockWord } from '../../knowledge/vocabulary.ts';
+import { isOfHolder, keyOnPath, type KeyOnPath } from '../../lock/key-on-path.ts';
+import { containsFreshRandom } from '../../lock/stored-value.ts';
+import { hasEffect, triesToRelease, type KeyUse } from '../../lock/uses.ts';
+import { patternOf } from '../../models/redis/keys.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import type { KeyContext, Report } from '../context.ts';
+import { findUnusedToken } from '../exits/unused-token.ts';
+import { idOfCaller } from '../lifetime/index.ts';
+import { findHomeOfRelease } from '../result/homes.ts';
+import { describeIdleRelease, findIdleRelease } from './idle-release.ts';
+import { describeOtherKey, findMisdirectedRelease } from './other-key.ts';
 import {
   describeOtherValue,
   listGuardedReleases,
   offersStoredValue,
   type GuardedRelease,
-} from './other-value.js';
+} from './other-value.ts';
 
 /**
  * A release that misses its key pairs with no acquire, so the classifier may not have confirmed the lock. This therefore looks at

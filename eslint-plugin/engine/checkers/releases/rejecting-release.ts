@@ -1,20 +1,20 @@
 /** Reports a release whose error replaces the work's result. Libraries such as redlock reject if the lock is gone; any release may fail. */
-import { callStack, locateEvent, sitesBelow } from '../../explore/call-stack.js';
-import { namesKey } from '../../explore/commands.js';
-import { catchAround } from '../../explore/failures.js';
-import { settledResult } from '../../explore/reply-flow.js';
-import { localSite } from '../../explore/sites.js';
-import { commandsOfStep } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { fingerprint, type Value } from '../../interpreter/values.js';
-import { LIBRARIES } from '../../knowledge/libraries.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { someInput } from '../../models/databases/queries.js';
-import { errorAt } from '../../models/libraries/lease.js';
-import type { Command } from '../../models/redis/server.js';
-import { ancestorsOf, contains, isInFinally, protectedBlockOf, type Node } from '../../syntax.js';
-import type { LockContext } from '../context.js';
+import { callStack, locateEvent, sitesBelow } from '../../explore/call-stack.ts';
+import { namesKey } from '../../explore/commands.ts';
+import { catchAround } from '../../explore/failures.ts';
+import { settledResult } from '../../explore/reply-flow.ts';
+import { localSite } from '../../explore/sites.ts';
+import { commandsOfStep } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { fingerprint, type Value } from '../../interpreter/values.ts';
+import { LIBRARIES } from '../../knowledge/libraries.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { someInput } from '../../models/databases/queries.ts';
+import { errorAt } from '../../models/libraries/lease.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { ancestorsOf, contains, isInFinally, protectedBlockOf, type Node } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
 import {
   describeOrder,
   openSection,
@@ -22,7 +22,7 @@ import {
   reportOrder,
   siteIn,
   type Section,
-} from '../section/section.js';
+} from '../section/section.ts';
 
 export function checkRejectingRelease(lock: LockContext): void {
   const section = openSection(lock);

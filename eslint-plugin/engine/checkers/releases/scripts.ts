@@ -1,11 +1,11 @@
 /** Queries on the Lua scripts that a file spells out or sends. */
-import type { Trace } from '../../explore/trace.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import type { Branch, Run } from '../../interpreter/run.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { analyzeScript, type ScriptEffect } from '../../lua/standalone/analyze.js';
-import type { Command } from '../../models/redis/server.js';
-import { childrenOf, contains, isFunction, lastName, type Node, type Program } from '../../syntax.js';
+import type { Trace } from '../../explore/trace.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import type { Branch, Run } from '../../interpreter/run.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { analyzeScript, type ScriptEffect } from '../../lua/standalone/analyze.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { childrenOf, contains, isFunction, lastName, type Node, type Program } from '../../syntax.ts';
 
 export const isDelete = ({ command }: ScriptEffect): boolean =>
   commandSpec(command.toLowerCase())?.kind === 'delete';

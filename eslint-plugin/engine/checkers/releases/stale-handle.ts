@@ -1,6 +1,6 @@
 /** Reports a renewal through an outdated handle, for libraries whose `extend` returns a new one. */
-import { commandsWith } from '../../lock/uses.js';
-import type { LockContext } from '../context.js';
+import { commandsWith } from '../../lock/uses.ts';
+import type { LockContext } from '../context.ts';
 
 export function checkStaleHandle({ uses, report }: LockContext): void {
   for (const { site, number } of commandsWith(uses, 'staleHandle')) {

@@ -1,22 +1,22 @@
 /** Collects the findings of one file, without duplicates. */
-import type { Verdict } from '../../classify/evidence.js';
-import type { ClassifiedKey } from '../../classify/index.js';
-import { callStack } from '../../explore/call-stack.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Basis, BasisName } from '../../knowledge/basis.js';
-import type { Defect } from '../../knowledge/defects.js';
-import { ONLY_OF_SECTIONS } from '../../knowledge/lifetimes.js';
-import type { KeyOnPath } from '../../lock/key-on-path.js';
-import type { KeyState } from '../../models/redis/server.js';
-import { contains, type Node, type Program } from '../../syntax.js';
-import type { KeyContext, Report } from '../context.js';
-import { findGuess } from '../guesses/index.js';
-import type { LifeOf } from '../lifetime/index.js';
-import { isTokenAdvice } from '../../lock/token-sources.js';
-import { findUnknownOption } from '../unknown-options.js';
-import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.js';
-import { findHandWrittenLocks } from './hand-written.js';
+import type { Verdict } from '../../classify/evidence.ts';
+import type { ClassifiedKey } from '../../classify/index.ts';
+import { callStack } from '../../explore/call-stack.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Basis, BasisName } from '../../knowledge/basis.ts';
+import type { Defect } from '../../knowledge/defects.ts';
+import { ONLY_OF_SECTIONS } from '../../knowledge/lifetimes.ts';
+import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import { contains, type Node, type Program } from '../../syntax.ts';
+import type { KeyContext, Report } from '../context.ts';
+import { findGuess } from '../guesses/index.ts';
+import type { LifeOf } from '../lifetime/index.ts';
+import { isTokenAdvice } from '../../lock/token-sources.ts';
+import { findUnknownOption } from '../unknown-options.ts';
+import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.ts';
+import { findHandWrittenLocks } from './hand-written.ts';
 
 /** A defect is dropped where the same site has one of these more specific ones. */
 const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {

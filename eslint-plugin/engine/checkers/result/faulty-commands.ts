@@ -1,8 +1,8 @@
 /** The commands behind the defects that a token removes. */
-import { meetsKey } from '../../explore/commands.js';
-import { isTokenDefect } from '../../knowledge/defects.js';
-import type { Command } from '../../models/redis/server.js';
-import type { Sighting } from './findings.js';
+import { meetsKey } from '../../explore/commands.ts';
+import { isTokenDefect } from '../../knowledge/defects.ts';
+import type { Command } from '../../models/redis/server.ts';
+import type { Sighting } from './findings.ts';
 
 export const isBlindDefect = (defect: string): boolean => defect === 'blindDelete' || defect === 'blindRenew';
 

@@ -1,13 +1,13 @@
 /** The result of analysing one file. */
-import type { Confidence, Evidence } from '../../classify/evidence.js';
-import type { Gap } from '../../explore/gaps.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Basis } from '../../knowledge/basis.js';
-import type { KeyOnPath } from '../../lock/key-on-path.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
-import type { Report } from '../context.js';
-import type { Life } from '../lifetime/index.js';
+import type { Confidence, Evidence } from '../../classify/evidence.ts';
+import type { Gap } from '../../explore/gaps.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Basis } from '../../knowledge/basis.ts';
+import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import type { Node } from '../../syntax.ts';
+import type { Report } from '../context.ts';
+import type { Life } from '../lifetime/index.ts';
 
 export interface Finding extends Report {
   /** `recommended` reports only confirmed findings. */

@@ -1,10 +1,10 @@
 /** Finds correct hand-written locks, for which the runtime can be suggested. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { comparesToken } from '../../explore/commands.js';
-import { hasTrait } from '../../knowledge/defects.js';
-import { commandsWith } from '../../lock/uses.js';
-import { isUnique, tokenSourcesOf } from '../../lock/token-sources.js';
-import type { Finding, LockOnPath } from './findings.js';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { comparesToken } from '../../explore/commands.ts';
+import { hasTrait } from '../../knowledge/defects.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import { isUnique, tokenSourcesOf } from '../../lock/token-sources.ts';
+import type { Finding, LockOnPath } from './findings.ts';
 
 export function findHandWrittenLocks(
   locks: readonly LockOnPath[],

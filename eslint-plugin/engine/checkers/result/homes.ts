@@ -1,19 +1,19 @@
 /** Finds the place in a helper at which a fault lies, where the run shows that its caller has done nothing wrong. */
-import { callsBelow, callStack, commonCall, siteWithin, type Located } from '../../explore/call-stack.js';
-import { comparesToken, failsToDelete } from '../../explore/commands.js';
-import { settledResult } from '../../explore/reply-flow.js';
-import { localSite } from '../../explore/sites.js';
-import { isArgument } from '../../interpreter/approximations.js';
-import { derivesFrom, truth, type Value } from '../../interpreter/values.js';
-import type { KeyOnPath } from '../../lock/key-on-path.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { containsFreshRandom } from '../../lock/stored-value.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
-import { carriesLock } from '../exits/handover.js';
-import type { Section } from '../section/section.js';
-import type { AnalysisResult } from './findings.js';
+import { callsBelow, callStack, commonCall, siteWithin, type Located } from '../../explore/call-stack.ts';
+import { comparesToken, failsToDelete } from '../../explore/commands.ts';
+import { settledResult } from '../../explore/reply-flow.ts';
+import { localSite } from '../../explore/sites.ts';
+import { isArgument } from '../../interpreter/approximations.ts';
+import { derivesFrom, truth, type Value } from '../../interpreter/values.ts';
+import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { containsFreshRandom } from '../../lock/stored-value.ts';
+import { symbolicKeyOf } from '../../models/redis/keys.ts';
+import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.ts';
+import type { Node } from '../../syntax.ts';
+import { carriesLock } from '../exits/handover.ts';
+import type { Section } from '../section/section.ts';
+import type { AnalysisResult } from './findings.ts';
 
 /** The command of `unlock(id, token)`, if that is given just what `lock(id)` was given or has returned. */
 export function findHomeOfRelease(

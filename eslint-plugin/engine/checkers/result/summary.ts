@@ -1,15 +1,15 @@
 /** Turns classified keys into the records of an analysis result. */
-import { isExcluded, isLock, sitesOf, type ClassifiedKey } from '../../classify/index.js';
-import { creationKind } from '../../explore/commands.js';
-import { blameSite, localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import { distinct } from '../../groups.js';
-import { mutationsOf } from '../../lock/key-on-path.js';
-import { hasEffect } from '../../lock/uses.js';
-import { isSpecificPattern } from '../../models/redis/keys.js';
-import { timeToLive } from '../ends/time-to-live.js';
-import type { LifeOf } from '../lifetime/index.js';
-import type { AnalysisResult, FileSummary, LockOnPath } from './findings.js';
+import { isExcluded, isLock, sitesOf, type ClassifiedKey } from '../../classify/index.ts';
+import { creationKind } from '../../explore/commands.ts';
+import { blameSite, localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { distinct } from '../../groups.ts';
+import { mutationsOf } from '../../lock/key-on-path.ts';
+import { hasEffect } from '../../lock/uses.ts';
+import { isSpecificPattern } from '../../models/redis/keys.ts';
+import { timeToLive } from '../ends/time-to-live.ts';
+import type { LifeOf } from '../lifetime/index.ts';
+import type { AnalysisResult, FileSummary, LockOnPath } from './findings.ts';
 
 export function describeLocks(keys: readonly ClassifiedKey[], lifeOf: LifeOf): LockOnPath[] {
   const renewed = new Set(keys.filter(isRenewed).map(({ keyState }) => keyState.acquire.site));

@@ -1,9 +1,9 @@
 /** Decides whether an external call returns a promise. Its code is unknown, so its declaration or its use has to show that. */
-import { identifiersIn } from '../../interpreter/facts.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { isWrite, methodOf, type Query } from '../../models/databases/queries.js';
-import { defineScan } from '../../scans.js';
-import { ancestorsOf, childrenOf, lastName, propertyName, receiverName, type Node } from '../../syntax.js';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { isWrite, methodOf, type Query } from '../../models/databases/queries.ts';
+import { defineScan } from '../../scans.ts';
+import { ancestorsOf, childrenOf, lastName, propertyName, receiverName, type Node } from '../../syntax.ts';
 
 /** @param others the holder's calls after the acquire */
 export function returnsPromise(query: Query, others: readonly Query[]): boolean {

@@ -1,11 +1,11 @@
 /** Replays a critical section with one of its calls failing. */
-import { callsBelow, locateEvent, sitesBelow } from '../../explore/call-stack.js';
-import { catchAround } from '../../explore/failures.js';
-import { withLockBudget } from '../../explore/path.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { methodOf } from '../../models/databases/queries.js';
+import { callsBelow, locateEvent, sitesBelow } from '../../explore/call-stack.ts';
+import { catchAround } from '../../explore/failures.ts';
+import { withLockBudget } from '../../explore/path.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { methodOf } from '../../models/databases/queries.ts';
 import {
   ancestorsOf,
   functionName,
@@ -14,10 +14,10 @@ import {
   lastName,
   unwrapExpression,
   type Node,
-} from '../../syntax.js';
-import { isMethodOfReply } from '../guesses/opaque-tests.js';
-import { replayWithFault } from './replays.js';
-import { acquireSite, isUnderLock, openSection, type Section } from './section.js';
+} from '../../syntax.ts';
+import { isMethodOfReply } from '../guesses/opaque-tests.ts';
+import { replayWithFault } from './replays.ts';
+import { acquireSite, isUnderLock, openSection, type Section } from './section.ts';
 
 /** The calls under the lock that can fail, except for those of the lock's own helpers. */
 export function listFallibleCalls(section: Section): TraceEvent[] {

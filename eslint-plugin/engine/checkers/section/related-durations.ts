@@ -1,8 +1,8 @@
 /** Tells `ttl - 500`, which its author has fitted to `ttl`, from `5 * SECOND`, which only shares its unit with `30 * SECOND`. */
-import { closureOf } from '../../groups.js';
-import { operandsOf } from '../../interpreter/folded-numbers.js';
-import { unwrapTemplate, type Value } from '../../interpreter/values.js';
-import { amountOf } from '../ends/ttl-arguments.js';
+import { closureOf } from '../../groups.ts';
+import { operandsOf } from '../../interpreter/folded-numbers.ts';
+import { unwrapTemplate, type Value } from '../../interpreter/values.ts';
+import { amountOf } from '../ends/ttl-arguments.ts';
 
 /** The milliseconds of a second, a minute and an hour. */
 const UNITS = [1000, 60_000, 3_600_000];

@@ -1,10 +1,10 @@
 /** Runs the holder of a lock again, on another path or with more of the project's code. */
-import { hasSameCalls } from '../../explore/call-stack.js';
-import type { Plan } from '../../explore/plan.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import { keyOnPath } from '../../lock/key-on-path.js';
-import { ancestorsOf, functionName, isFunction, lastName, type Node } from '../../syntax.js';
-import type { KeyContext } from '../context.js';
+import { hasSameCalls } from '../../explore/call-stack.ts';
+import type { Plan } from '../../explore/plan.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { keyOnPath } from '../../lock/key-on-path.ts';
+import { ancestorsOf, functionName, isFunction, lastName, type Node } from '../../syntax.ts';
+import type { KeyContext } from '../context.ts';
 
 /** The same lock under a changed plan; null if that run does not acquire it. */
 export function replayHolder(lock: KeyContext, change: Partial<Plan>): KeyContext | null {

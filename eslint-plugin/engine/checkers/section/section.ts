@@ -6,20 +6,20 @@ import {
   enclosingHandler,
   locateEvent,
   type Located,
-} from '../../explore/call-stack.js';
-import { localSite } from '../../explore/sites.js';
-import { stepIndexOf, stepOf } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Activation } from '../../interpreter/scope.js';
-import type { DefectDetails } from '../../knowledge/defects.js';
-import { AFTER_COMMIT, isBookkeepingName } from '../../knowledge/orms.js';
-import { isDetached } from '../../lock/promise-use.js';
-import { commandsWith, type KeyUse } from '../../lock/uses.js';
-import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
-import { isSuffixOf } from '../../models/redis/keys.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { contains, lastName, type Node } from '../../syntax.js';
-import type { KeyContext, Report } from '../context.js';
+} from '../../explore/call-stack.ts';
+import { localSite } from '../../explore/sites.ts';
+import { stepIndexOf, stepOf } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import type { DefectDetails } from '../../knowledge/defects.ts';
+import { AFTER_COMMIT, isBookkeepingName } from '../../knowledge/orms.ts';
+import { isDetached } from '../../lock/promise-use.ts';
+import { commandsWith, type KeyUse } from '../../lock/uses.ts';
+import { isWrite, queriesOf, type Query } from '../../models/databases/queries.ts';
+import { isSuffixOf } from '../../models/redis/keys.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { contains, lastName, type Node } from '../../syntax.ts';
+import type { KeyContext, Report } from '../context.ts';
 
 export interface Section extends KeyContext {
   /** Null if this request does not release the lock. */

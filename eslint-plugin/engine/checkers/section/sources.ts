@@ -1,5 +1,5 @@
 /** Follows a number back through the syntax, where the interpreter's folded constant has lost its name and its factors. */
-import { ancestorsOf, boundNames, isFunction, lastName, unwrapExpression, type Node } from '../../syntax.js';
+import { ancestorsOf, boundNames, isFunction, lastName, unwrapExpression, type Node } from '../../syntax.ts';
 
 const MAX_SOURCES = 5;
 

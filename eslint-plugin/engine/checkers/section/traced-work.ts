@@ -1,19 +1,19 @@
 /** What the explored paths show of the work under a lock: its writes, the functions that it calls, and its releases. */
-import { callsBelow, locateEvent, siteWithin, type Located } from '../../explore/call-stack.js';
-import { isSettled } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { truth, UNDEFINED } from '../../interpreter/values.js';
-import { isBookkeepingName } from '../../knowledge/orms.js';
-import { mayWrite } from '../../knowledge/writes.js';
-import { runContended } from '../../lock/contended-run.js';
-import { keyOnPath } from '../../lock/key-on-path.js';
-import { commandsWith } from '../../lock/uses.js';
-import { isWrite, methodOf, type Query } from '../../models/databases/queries.js';
-import { keptLeasesOf } from '../../models/libraries/kept-lease.js';
-import { optionOf } from '../../models/libraries/lease.js';
-import type { FunctionNode, Node } from '../../syntax.js';
-import type { AnalysisResult, LockOnPath } from '../result/findings.js';
-import { isUnderLock, openSection, queriesUnderLock, siteIn, type Section } from './section.js';
+import { callsBelow, locateEvent, siteWithin, type Located } from '../../explore/call-stack.ts';
+import { isSettled } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { truth, UNDEFINED } from '../../interpreter/values.ts';
+import { isBookkeepingName } from '../../knowledge/orms.ts';
+import { mayWrite } from '../../knowledge/writes.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import { keyOnPath } from '../../lock/key-on-path.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import { isWrite, methodOf, type Query } from '../../models/databases/queries.ts';
+import { keptLeasesOf } from '../../models/libraries/kept-lease.ts';
+import { optionOf } from '../../models/libraries/lease.ts';
+import type { FunctionNode, Node } from '../../syntax.ts';
+import type { AnalysisResult, LockOnPath } from '../result/findings.ts';
+import { isUnderLock, openSection, queriesUnderLock, siteIn, type Section } from './section.ts';
 
 export interface TracedWork {
   /** The function that both acquires and releases. */

@@ -1,13 +1,13 @@
 /** Tells a lock that requests wait for from one that turns them away. Only the second may keep its key on purpose. */
-import { collectNames } from '../../classify/names.js';
-import { namesKey } from '../../explore/commands.js';
-import { flipBranch } from '../../explore/plan.js';
-import type { Trace } from '../../explore/trace.js';
-import { runContended } from '../../lock/contended-run.js';
-import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.js';
-import { msOfTtl } from '../../models/redis/commands.js';
-import { isSpecificPattern } from '../../models/redis/keys.js';
-import { contains, isLoop, lastName } from '../../syntax.js';
+import { collectNames } from '../../classify/names.ts';
+import { namesKey } from '../../explore/commands.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.ts';
+import { msOfTtl } from '../../models/redis/commands.ts';
+import { isSpecificPattern } from '../../models/redis/keys.ts';
+import { contains, isLoop, lastName } from '../../syntax.ts';
 
 const MAX_PACE_MS = 5000;
 

@@ -1,9 +1,9 @@
 /** Recognises a release that is skipped when the lease may have expired. */
-import type { Trace } from '../../explore/trace.js';
-import type { Value } from '../../interpreter/values.js';
-import type { KeyUse } from '../../lock/uses.js';
-import type { KeyState } from '../../models/redis/server.js';
-import { ancestorsInFunction, contains } from '../../syntax.js';
+import type { Trace } from '../../explore/trace.ts';
+import type { Value } from '../../interpreter/values.ts';
+import type { KeyUse } from '../../lock/uses.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import { ancestorsInFunction, contains } from '../../syntax.ts';
 
 /**
  * True for `if (Date.now() < end) await redis.del(key)`, where `end` leaves a margin before the TTL. Without a margin, the

@@ -2,24 +2,24 @@
  * Injects an expiry: B acquires the lock while A works. Reports each command with which A then deletes, renews or
  * overwrites B's lock.
  */
-import { hasCall } from '../../classify/behaviour.js';
-import { isDeliberateRelease, nameOfAction } from '../../classify/deliberate-release.js';
-import { callStack, commonCall, entryOf } from '../../explore/call-stack.js';
-import { comparesToken, creationKind, initialValue, readsKey } from '../../explore/commands.js';
-import { guardsCommand, readsValue } from '../../explore/control-dependence.js';
-import { callerNames, findForceTest } from '../../explore/names.js';
-import { blameSite, localSite } from '../../explore/sites.js';
-import { commandsOfStep, stepIndexOf } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Branch } from '../../interpreter/run.js';
-import { unwrapTemplate } from '../../interpreter/values.js';
-import type { Caveat } from '../../knowledge/basis.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { isAcquireName, isTakeoverName } from '../../knowledge/vocabulary.js';
-import { damageToCompetitor, earlierRefusedRelease } from '../../lock/competitor.js';
-import { replayExpiry } from '../../lock/key-on-path.js';
-import { containsFreshRandom } from '../../lock/stored-value.js';
-import { tracesWithKey } from '../../lock/trace-index.js';
+import { hasCall } from '../../classify/behaviour.ts';
+import { isDeliberateRelease, nameOfAction } from '../../classify/deliberate-release.ts';
+import { callStack, commonCall, entryOf } from '../../explore/call-stack.ts';
+import { comparesToken, creationKind, initialValue, readsKey } from '../../explore/commands.ts';
+import { guardsCommand, readsValue } from '../../explore/control-dependence.ts';
+import { callerNames, findForceTest } from '../../explore/names.ts';
+import { blameSite, localSite } from '../../explore/sites.ts';
+import { commandsOfStep, stepIndexOf } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { unwrapTemplate } from '../../interpreter/values.ts';
+import type { Caveat } from '../../knowledge/basis.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { isAcquireName, isTakeoverName } from '../../knowledge/vocabulary.ts';
+import { damageToCompetitor, earlierRefusedRelease } from '../../lock/competitor.ts';
+import { replayExpiry } from '../../lock/key-on-path.ts';
+import { containsFreshRandom } from '../../lock/stored-value.ts';
+import { tracesWithKey } from '../../lock/trace-index.ts';
 import {
   commandsWith,
   hasEffect,
@@ -27,18 +27,18 @@ import {
   listKeyUses,
   recordsResult,
   type KeyUse,
-} from '../../lock/uses.js';
-import { analyzeScript } from '../../lua/standalone/analyze.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
-import type { KeyContext, Report } from '../context.js';
-import { listScriptBranches } from '../releases/scripts.js';
-import { siteIn } from '../section/section.js';
-import { isGuardedByDeadline } from './deadline-guard.js';
-import { describeNonHolder } from './non-holder.js';
-import { replayWithoutCheck } from './owner-switch.js';
-import { sweepsKeys } from '../../lock/sweeps.js';
-import { tokenSourcesOf } from '../../lock/token-sources.js';
+} from '../../lock/uses.ts';
+import { analyzeScript } from '../../lua/standalone/analyze.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { ancestorsOf, isLoop, type Node } from '../../syntax.ts';
+import type { KeyContext, Report } from '../context.ts';
+import { listScriptBranches } from '../releases/scripts.ts';
+import { siteIn } from '../section/section.ts';
+import { isGuardedByDeadline } from './deadline-guard.ts';
+import { describeNonHolder } from './non-holder.ts';
+import { replayWithoutCheck } from './owner-switch.ts';
+import { sweepsKeys } from '../../lock/sweeps.ts';
+import { tokenSourcesOf } from '../../lock/token-sources.ts';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report, restOn } = lock;

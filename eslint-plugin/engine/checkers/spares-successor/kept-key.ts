@@ -2,25 +2,25 @@
  * Checks code that takes a lock's key from state which the holder has written, as a shutdown hook or a shared heartbeat does. That
  * state is empty between requests, so the code is run while A works.
  */
-import { entryOf } from '../../explore/call-stack.js';
-import { namesKey } from '../../explore/commands.js';
-import { readsValue } from '../../explore/control-dependence.js';
-import { callerNames } from '../../explore/names.js';
-import { keyOfRequest } from '../../explore/overlap.js';
-import { forwardsKey } from '../../explore/pairs.js';
-import { listUnreached } from '../../explore/path.js';
-import type { Step } from '../../explore/plan.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import { isTakeoverName } from '../../knowledge/vocabulary.js';
-import { damageToCompetitor } from '../../lock/competitor.js';
-import { commandsWith, listKeyUses } from '../../lock/uses.js';
-import { dependsOnInput } from '../../models/redis/keys.js';
-import { ancestorsOf, nodesWithin, receiverName } from '../../syntax.js';
-import type { LockContext } from '../context.js';
-import { describeClientCheck, reportDamage } from './expired-lease.js';
+import { entryOf } from '../../explore/call-stack.ts';
+import { namesKey } from '../../explore/commands.ts';
+import { readsValue } from '../../explore/control-dependence.ts';
+import { callerNames } from '../../explore/names.ts';
+import { keyOfRequest } from '../../explore/overlap.ts';
+import { forwardsKey } from '../../explore/pairs.ts';
+import { listUnreached } from '../../explore/path.ts';
+import type { Step } from '../../explore/plan.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { isTakeoverName } from '../../knowledge/vocabulary.ts';
+import { damageToCompetitor } from '../../lock/competitor.ts';
+import { commandsWith, listKeyUses } from '../../lock/uses.ts';
+import { dependsOnInput } from '../../models/redis/keys.ts';
+import { ancestorsOf, nodesWithin, receiverName } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
+import { describeClientCheck, reportDamage } from './expired-lease.ts';
 
 const MAX_OTHER_STEPS = 4;
 const STEPS_PER_FILE = 15_000;

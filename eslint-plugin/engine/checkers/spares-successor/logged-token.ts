@@ -1,8 +1,8 @@
 /** Reports a lock token in a log, whose readers could release the lock with it. */
-import { expressionOf } from '../../explore/expressions.js';
-import type { Value } from '../../interpreter/values.js';
-import { listRandomParts } from '../../lock/stored-value.js';
-import type { KeyContext } from '../context.js';
+import { expressionOf } from '../../explore/expressions.ts';
+import type { Value } from '../../interpreter/values.ts';
+import { listRandomParts } from '../../lock/stored-value.ts';
+import type { KeyContext } from '../context.ts';
 
 export function checkLoggedToken({ skips, baselineTrace, keyState, traces, report }: KeyContext): void {
   const token = keyState.value;

@@ -1,17 +1,17 @@
 /** Recognises a delete by a request that cannot be the holder, because every holder releases the lock itself. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { entryCallOf } from '../../explore/call-stack.js';
-import { callerNames } from '../../explore/names.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import { isReleaseName } from '../../knowledge/vocabulary.js';
-import { listAcquisitions } from '../../lock/key-on-path.js';
-import { hasEffect, type KeyUse } from '../../lock/uses.js';
-import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
-import { contains, functionName, isFunction, type Node } from '../../syntax.js';
-import type { KeyContext, Report } from '../context.js';
-import { acquireSite } from '../section/section.js';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { entryCallOf } from '../../explore/call-stack.ts';
+import { callerNames } from '../../explore/names.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { isReleaseName } from '../../knowledge/vocabulary.ts';
+import { listAcquisitions } from '../../lock/key-on-path.ts';
+import { hasEffect, type KeyUse } from '../../lock/uses.ts';
+import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { contains, functionName, isFunction, type Node } from '../../syntax.ts';
+import type { KeyContext, Report } from '../context.ts';
+import { acquireSite } from '../section/section.ts';
 
 /** A shutdown hook releases the lock for a holder in its own process. */
 const mayActForHolder = (name = ''): boolean =>

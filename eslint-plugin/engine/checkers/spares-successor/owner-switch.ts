@@ -6,17 +6,17 @@
  *     if (process.env.STRICT && current !== token) return;
  *     await releaseLease(redis, key, current);
  */
-import { entryCallOf } from '../../explore/call-stack.js';
-import { dependsOnReply, readsValue } from '../../explore/control-dependence.js';
-import { flipBranch } from '../../explore/plan.js';
-import type { Trace } from '../../explore/trace.js';
-import { isArgument } from '../../interpreter/approximations.js';
-import type { Branch } from '../../interpreter/run.js';
-import { derivesFrom, isClock, isNullish, isParameter, type Value } from '../../interpreter/values.js';
-import { someInput } from '../../models/databases/queries.js';
-import type { Command } from '../../models/redis/server.js';
-import { boundNames, lastName, nodesOfType, type FunctionNode, type Node } from '../../syntax.js';
-import type { KeyContext } from '../context.js';
+import { entryCallOf } from '../../explore/call-stack.ts';
+import { dependsOnReply, readsValue } from '../../explore/control-dependence.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isArgument } from '../../interpreter/approximations.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { derivesFrom, isClock, isNullish, isParameter, type Value } from '../../interpreter/values.ts';
+import { someInput } from '../../models/databases/queries.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { boundNames, lastName, nodesOfType, type FunctionNode, type Node } from '../../syntax.ts';
+import type { KeyContext } from '../context.ts';
 
 /** Each costs one run. */
 const MAX_SWITCHES = 3;

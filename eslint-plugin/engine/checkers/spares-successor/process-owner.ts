@@ -1,13 +1,13 @@
 /** Recognises locks whose owner is a process and not a request, so that an id of the process is the right value. */
-import { entryCallOf } from '../../explore/call-stack.js';
-import { routeHandlerOf } from '../../interpreter/external-calls.js';
-import { leavesOf, type Value } from '../../interpreter/values.js';
-import { isOwnerName } from '../../knowledge/vocabulary.js';
-import { eventIds, runContended } from '../../lock/contended-run.js';
-import { commandsWith } from '../../lock/uses.js';
-import type { KeyContext } from '../context.js';
-import { isProcessProperty, tokenSourcesOf } from '../../lock/token-sources.js';
-import { isMainLoop, runsInPool } from './two-requests/concurrency.js';
+import { entryCallOf } from '../../explore/call-stack.ts';
+import { routeHandlerOf } from '../../interpreter/external-calls.ts';
+import { leavesOf, type Value } from '../../interpreter/values.ts';
+import { isOwnerName } from '../../knowledge/vocabulary.ts';
+import { eventIds, runContended } from '../../lock/contended-run.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import type { KeyContext } from '../context.ts';
+import { isProcessProperty, tokenSourcesOf } from '../../lock/token-sources.ts';
+import { isMainLoop, runsInPool } from './two-requests/concurrency.ts';
 
 /** The host name identifies a process together with its id, or with the time at which it started. */
 export function isOwnedByProcess(lock: KeyContext): boolean {

@@ -1,13 +1,13 @@
 /** Makes the work or the release fail, and checks the releases in the `catch` that then runs. */
-import { comparesToken } from '../../explore/commands.js';
-import { catchAround, lastCallCaughtBy } from '../../explore/failures.js';
-import type { Plan } from '../../explore/plan.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { commandsWith } from '../../lock/uses.js';
-import type { Node } from '../../syntax.js';
-import type { KeyContext } from '../context.js';
-import { replayWithFault } from '../section/replays.js';
-import { checkExpiredLease } from './expired-lease.js';
+import { comparesToken } from '../../explore/commands.ts';
+import { catchAround, lastCallCaughtBy } from '../../explore/failures.ts';
+import type { Plan } from '../../explore/plan.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import type { Node } from '../../syntax.ts';
+import type { KeyContext } from '../context.ts';
+import { replayWithFault } from '../section/replays.ts';
+import { checkExpiredLease } from './expired-lease.ts';
 
 export function checkReleaseAfterFailure(lock: KeyContext): void {
   listFailurePaths(lock).forEach(checkExpiredLease);

@@ -1,11 +1,11 @@
 /** Reports WATCH on a shared connection: another request's EXEC cancels it, so the DEL can remove B's lock. */
-import { commandsOfStep } from '../../explore/trace-queries.js';
-import { readVariable } from '../../interpreter/patterns.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { commandsWith } from '../../lock/uses.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
-import { unwrapExpression } from '../../syntax.js';
-import type { KeyContext } from '../context.js';
+import { commandsOfStep } from '../../explore/trace-queries.ts';
+import { readVariable } from '../../interpreter/patterns.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import { symbolicKeyOf } from '../../models/redis/keys.ts';
+import { unwrapExpression } from '../../syntax.ts';
+import type { KeyContext } from '../context.ts';
 
 export function checkSharedWatch({ baselineTrace, keyState, uses, report }: KeyContext): void {
   for (const command of commandsWith(uses, 'delete').filter(({ name }) => name === 'del')) {

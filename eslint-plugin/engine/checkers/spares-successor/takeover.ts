@@ -1,22 +1,22 @@
 /** Reports a request that finds the lock held, reads it and then deletes or renews it: the holder may change in between. */
-import { entryOf } from '../../explore/call-stack.js';
-import { comparesToken, initialValue, namesKey, readsKey } from '../../explore/commands.js';
-import { dependsOnReply, guardsCommand, readsValue } from '../../explore/control-dependence.js';
-import { callerNames } from '../../explore/names.js';
-import { flipBranch } from '../../explore/plan.js';
-import { blameSite, localSite } from '../../explore/sites.js';
-import { readsBeforeAcquire } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Branch } from '../../interpreter/run.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { isTakeoverName } from '../../knowledge/vocabulary.js';
-import { damageToCompetitor } from '../../lock/competitor.js';
-import { isMadeOfInputs } from '../../lock/stored-value.js';
-import { hasEffect, type KeyUse } from '../../lock/uses.js';
-import type { Command, Interleaving, KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, contains, type Node } from '../../syntax.js';
-import type { LockContext } from '../context.js';
-import { comparesWithOwnRead, describeClientCheck } from './expired-lease.js';
+import { entryOf } from '../../explore/call-stack.ts';
+import { comparesToken, initialValue, namesKey, readsKey } from '../../explore/commands.ts';
+import { dependsOnReply, guardsCommand, readsValue } from '../../explore/control-dependence.ts';
+import { callerNames } from '../../explore/names.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { blameSite, localSite } from '../../explore/sites.ts';
+import { readsBeforeAcquire } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { isTakeoverName } from '../../knowledge/vocabulary.ts';
+import { damageToCompetitor } from '../../lock/competitor.ts';
+import { isMadeOfInputs } from '../../lock/stored-value.ts';
+import { hasEffect, type KeyUse } from '../../lock/uses.ts';
+import type { Command, Interleaving, KeyState } from '../../models/redis/server.ts';
+import { ancestorsOf, contains, type Node } from '../../syntax.ts';
+import type { LockContext } from '../context.ts';
+import { comparesWithOwnRead, describeClientCheck } from './expired-lease.ts';
 
 const MAX_FLIPS = 3;
 

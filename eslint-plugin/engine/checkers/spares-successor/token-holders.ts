@@ -1,10 +1,10 @@
 /** Where the function that acquires and releases a lock has the stored value, by the values of one run. */
-import { callsBelow, callStack } from '../../explore/call-stack.js';
-import { propertyIn, type Value } from '../../interpreter/values.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
-import { sectionOf, type HeldKey } from '../section/traced-work.js';
-import { tokenSourcesOf } from '../../lock/token-sources.js';
+import { callsBelow, callStack } from '../../explore/call-stack.ts';
+import { propertyIn, type Value } from '../../interpreter/values.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import type { Node } from '../../syntax.ts';
+import { sectionOf, type HeldKey } from '../section/traced-work.ts';
+import { tokenSourcesOf } from '../../lock/token-sources.ts';
 
 export interface TokenHolder {
   /** An argument or receiver of the acquire or of the release, or the acquire itself for its result. */

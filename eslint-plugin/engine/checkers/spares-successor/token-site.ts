@@ -1,13 +1,13 @@
 /** Finds the call in the analysed file that is responsible for a lock's value. */
-import { argumentsOf } from '../../explore/arguments.js';
-import { callStack } from '../../explore/call-stack.js';
-import { blameSite, localSite } from '../../explore/sites.js';
-import { groupBy } from '../../groups.js';
-import { derivesFrom } from '../../interpreter/values.js';
-import { isRawMethod } from '../../knowledge/command-aliases.js';
-import { listVariableParts } from '../../lock/stored-value.js';
-import type { KeyState } from '../../models/redis/server.js';
-import { defineScan } from '../../scans.js';
+import { argumentsOf } from '../../explore/arguments.ts';
+import { callStack } from '../../explore/call-stack.ts';
+import { blameSite, localSite } from '../../explore/sites.ts';
+import { groupBy } from '../../groups.ts';
+import { derivesFrom } from '../../interpreter/values.ts';
+import { isRawMethod } from '../../knowledge/command-aliases.ts';
+import { listVariableParts } from '../../lock/stored-value.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import { defineScan } from '../../scans.ts';
 import {
   ancestorsOf,
   calledName,
@@ -18,8 +18,8 @@ import {
   unwrapExpression,
   type Node,
   type Program,
-} from '../../syntax.js';
-import type { Report } from '../context.js';
+} from '../../syntax.ts';
+import type { Report } from '../context.ts';
 
 /** A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. */
 export function findTokenSite(keyState: KeyState, program: Program): Pick<Report, 'site' | 'part'> {

@@ -1,33 +1,33 @@
 /** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
-import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
-import { listExpectedValues } from '../../classify/lone-release.js';
-import { findNamedFunction } from '../../classify/names.js';
-import { comparesToken, creationKind, meetsKey, valueArgument } from '../../explore/commands.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import type { Trace } from '../../explore/trace.js';
-import { isParameter, leavesOf, type Value } from '../../interpreter/values.js';
-import type { Caveat } from '../../knowledge/basis.js';
-import { isOwnerName } from '../../knowledge/vocabulary.js';
-import { isOfHolder, keyOnPath, listAcquisitions } from '../../lock/key-on-path.js';
-import { containsFreshRandom, isGivenAway, isRecord } from '../../lock/stored-value.js';
+import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { isDeliberateTakeover } from '../../classify/deliberate-release.ts';
+import { listExpectedValues } from '../../classify/lone-release.ts';
+import { findNamedFunction } from '../../classify/names.ts';
+import { comparesToken, creationKind, meetsKey, valueArgument } from '../../explore/commands.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isParameter, leavesOf, type Value } from '../../interpreter/values.ts';
+import type { Caveat } from '../../knowledge/basis.ts';
+import { isOwnerName } from '../../knowledge/vocabulary.ts';
+import { isOfHolder, keyOnPath, listAcquisitions } from '../../lock/key-on-path.ts';
+import { containsFreshRandom, isGivenAway, isRecord } from '../../lock/stored-value.ts';
 import {
   commandsWith,
   hasEffect,
   isCompareAndDelete,
   isPartOfAcquire,
   type KeyUse,
-} from '../../lock/uses.js';
-import { dependsOnInput, isSpecificPattern, patternOf } from '../../models/redis/keys.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { contains } from '../../syntax.js';
-import type { KeyContext, Report } from '../context.js';
-import { isReentry } from '../excludes/non-atomic-acquire.js';
-import { storesOwnerId } from '../lifetime/hold.js';
-import { isGuardedByDeadline } from './deadline-guard.js';
-import { isOwnedByProcess } from './process-owner.js';
-import { findTokenSite } from './token-site.js';
-import { isTokenAdvice, makerOf, tokenOf, valueDefectOf } from '../../lock/token-sources.js';
+} from '../../lock/uses.ts';
+import { dependsOnInput, isSpecificPattern, patternOf } from '../../models/redis/keys.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { contains } from '../../syntax.ts';
+import type { KeyContext, Report } from '../context.ts';
+import { isReentry } from '../excludes/non-atomic-acquire.ts';
+import { storesOwnerId } from '../lifetime/hold.ts';
+import { isGuardedByDeadline } from './deadline-guard.ts';
+import { isOwnedByProcess } from './process-owner.ts';
+import { findTokenSite } from './token-site.ts';
+import { isTokenAdvice, makerOf, tokenOf, valueDefectOf } from '../../lock/token-sources.ts';
 
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);

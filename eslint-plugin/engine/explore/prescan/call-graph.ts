@@ -1,5 +1,5 @@
 /** A file's call graph, approximated by matching the names of calls with the names of functions. */
-import { canonicalName } from '../../knowledge/command-aliases.js';
+import { canonicalName } from '../../knowledge/command-aliases.ts';
 import {
   calledName,
   childrenOf,
@@ -12,10 +12,10 @@ import {
   type Node,
   type Program,
   type TSESTree,
-} from '../../syntax.js';
-import type { CallRole } from '../host.js';
-import { listIndirectCallees } from './listed-functions.js';
-import { isNamedKey } from './named-keys.js';
+} from '../../syntax.ts';
+import type { CallRole } from '../host.ts';
+import { listIndirectCallees } from './listed-functions.ts';
+import { isNamedKey } from './named-keys.ts';
 import {
   mayBeDeclaredLock,
   renamedBy,
@@ -23,7 +23,7 @@ import {
   roleOfCall,
   sendsDataCommand,
   type Declarations,
-} from './roles.js';
+} from './roles.ts';
 
 export interface ScannedCall {
   readonly node: TSESTree.CallExpression;

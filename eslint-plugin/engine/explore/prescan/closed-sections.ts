@@ -1,6 +1,6 @@
 /** Finds the critical sections whose lock is the same for every caller. Their own file's analysis is all that they need. */
-import { boundNames, nodesOfType, parameterNames, someOwnNode, type Node } from '../../syntax.js';
-import type { Region, ScannedCall } from './call-graph.js';
+import { boundNames, nodesOfType, parameterNames, someOwnNode, type Node } from '../../syntax.ts';
+import type { Region, ScannedCall } from './call-graph.ts';
 
 /**
  * All sections start as closed, so that those which only call each other stay so.

@@ -1,7 +1,7 @@
 /** Finds the exports that a module initialises without a call, such as keys and scripts. They are cheap to load. */
-import { identifiersIn } from '../../interpreter/facts.js';
-import { addedExportIn, bindingsOf } from '../../interpreter/top-level.js';
-import { once } from '../../memoize.js';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { addedExportIn, bindingsOf } from '../../interpreter/top-level.ts';
+import { once } from '../../memoize.ts';
 import {
   boundNames,
   calledName,
@@ -12,7 +12,7 @@ import {
   type Node,
   type Program,
   type TSESTree,
-} from '../../syntax.js';
+} from '../../syntax.ts';
 
 const constantsOf = once(
   (program: Program) =>

@@ -1,8 +1,8 @@
 /** A function such as `acquireAdvisoryLock` is named like a Redis helper, but its body shows that it locks in the database. */
-import { takesAdvisoryLock } from '../../knowledge/advisory-locks.js';
-import { literalTextOf, someNode, unwrapExpression, type Node, type TSESTree } from '../../syntax.js';
-import { regionsReaching, type CallGraph } from './call-graph.js';
-import type { CallRoles } from './roles.js';
+import { takesAdvisoryLock } from '../../knowledge/advisory-locks.ts';
+import { literalTextOf, someNode, unwrapExpression, type Node, type TSESTree } from '../../syntax.ts';
+import { regionsReaching, type CallGraph } from './call-graph.ts';
+import type { CallRoles } from './roles.ts';
 
 /** Takes the role from the calls of this file's functions that send such a statement, and that lead to no call with a role. */
 export function dropDatabaseLocks(graph: CallGraph, declared: CallRoles): void {

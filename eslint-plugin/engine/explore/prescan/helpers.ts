@@ -1,6 +1,6 @@
 /** Tells a file's lock helpers, whose callers can misuse the lock, from its critical sections, whose callers cannot. */
-import { hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
-import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocabulary.js';
+import { hasIdentifierLike, identifiersIn } from '../../interpreter/facts.ts';
+import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocabulary.ts';
 import {
   ancestorsOf,
   boundNames,
@@ -19,8 +19,8 @@ import {
   unwrapExpression,
   type Node,
   type TSESTree,
-} from '../../syntax.js';
-import type { CallRole } from '../host.js';
+} from '../../syntax.ts';
+import type { CallRole } from '../host.ts';
 import {
   MAP_METHODS,
   mayCallLocal,
@@ -28,12 +28,12 @@ import {
   type CallGraph,
   type Region,
   type ScannedCall,
-} from './call-graph.js';
-import { findClosedSections } from './closed-sections.js';
-import { findIndirectAcquires } from './indirect-acquires.js';
-import { isInitialisation } from './initialisations.js';
-import { isVisibleAcquire, specOfMethod, type CallRoles } from './roles.js';
-import { leavesTokenToCaller } from './token-sources.js';
+} from './call-graph.ts';
+import { findClosedSections } from './closed-sections.ts';
+import { findIndirectAcquires } from './indirect-acquires.ts';
+import { isInitialisation } from './initialisations.ts';
+import { isVisibleAcquire, specOfMethod, type CallRoles } from './roles.ts';
+import { leavesTokenToCaller } from './token-sources.ts';
 
 export interface OwnHelper {
   readonly node: Node;

@@ -2,9 +2,9 @@
  * Connects the prescan across files. Each module is summarised once, as the lock helpers that its exports lead to. A file that
  * imports one of these exports gives the helper's calls its role, whatever it is called.
  */
-import { constructedIn, identifiersIn } from '../../interpreter/facts.js';
-import type { SourceFile } from '../../interpreter/files.js';
-import { isLibrary } from '../../knowledge/libraries.js';
+import { constructedIn, identifiersIn } from '../../interpreter/facts.ts';
+import type { SourceFile } from '../../interpreter/files.ts';
+import { isLibrary } from '../../knowledge/libraries.ts';
 import {
   calledName,
   childrenOf,
@@ -13,12 +13,12 @@ import {
   listResults,
   unwrapExpression,
   type Node,
-} from '../../syntax.js';
-import type { Helper, ProjectView } from '../host.js';
-import { prescanWith, type Prescan } from './index.js';
-import { bindingsIn, exportsIn, importsOf, type Import } from './module-bindings.js';
-import { rolesOf } from './roles.js';
-import { typeNameIn } from './type-names.js';
+} from '../../syntax.ts';
+import type { Helper, ProjectView } from '../host.ts';
+import { prescanWith, type Prescan } from './index.ts';
+import { bindingsIn, exportsIn, importsOf, type Import } from './module-bindings.ts';
+import { rolesOf } from './roles.ts';
+import { typeNameIn } from './type-names.ts';
 
 type HelperHost = Pick<ProjectView, 'annotationAt' | 'helpersOf' | 'helpersReceivedBy' | 'names'>;
 

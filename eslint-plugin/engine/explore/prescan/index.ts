@@ -1,9 +1,9 @@
 /** A syntactic pass before any run: finds the calls and functions that can lead to a lock. */
-import { usesParameter } from '../../interpreter/facts.js';
-import { canonicalName } from '../../knowledge/command-aliases.js';
-import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
-import { isJobEvent } from '../../models/job-queues.js';
-import { defineScan } from '../../scans.js';
+import { usesParameter } from '../../interpreter/facts.ts';
+import { canonicalName } from '../../knowledge/command-aliases.ts';
+import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.ts';
+import { isJobEvent } from '../../models/job-queues.ts';
+import { defineScan } from '../../scans.ts';
 import {
   ancestorsOf,
   isFunction,
@@ -12,8 +12,8 @@ import {
   routeOf,
   type Node,
   type Program,
-} from '../../syntax.js';
-import type { CallRole } from '../host.js';
+} from '../../syntax.ts';
+import type { CallRole } from '../host.ts';
 import {
   buildCallGraph,
   MAP_METHODS,
@@ -21,17 +21,17 @@ import {
   regionsReaching,
   type Region,
   type ScannedCall,
-} from './call-graph.js';
-import { dropDatabaseLocks } from './database-locks.js';
-import { findHelpers, type OwnHelper } from './helpers.js';
-import { receivesLockKey } from './named-keys.js';
+} from './call-graph.ts';
+import { dropDatabaseLocks } from './database-locks.ts';
+import { findHelpers, type OwnHelper } from './helpers.ts';
+import { receivesLockKey } from './named-keys.ts';
 import {
   isBareRelease,
   isNamedLikeRedis,
   isVisibleAcquire,
   specOfMethod,
   type Declarations,
-} from './roles.js';
+} from './roles.ts';
 
 export interface Prescan {
   /** Functions that send a command that locks are made of, directly or through a callee. */

@@ -1,7 +1,7 @@
 /** Finds the acquires whose NX is not written in the call. They decide only which callers are executed, never a verdict. */
-import { identifiersIn } from '../../interpreter/facts.js';
-import { mayAcquireInLua } from '../../knowledge/commands.js';
-import { once } from '../../memoize.js';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { mayAcquireInLua } from '../../knowledge/commands.ts';
+import { once } from '../../memoize.ts';
 import {
   ancestorsOf,
   childrenOf,
@@ -10,10 +10,10 @@ import {
   propertyName,
   type Node,
   type TSESTree,
-} from '../../syntax.js';
-import type { CallGraph } from './call-graph.js';
-import { importsOf } from './module-bindings.js';
-import { mentionsNx } from './roles.js';
+} from '../../syntax.ts';
+import type { CallGraph } from './call-graph.ts';
+import { importsOf } from './module-bindings.ts';
+import { mentionsNx } from './roles.ts';
 
 /** `redis.set(key, token, options)`, `redis.eval(ACQUIRE, …)` and custom commands, with their options or script in the same file. */
 export const findIndirectAcquires = ({ calls, scripts }: CallGraph): Node[] =>

@@ -5,9 +5,9 @@
  *     if (!(await redis.setnx('secret', secret))) secret = await redis.get('secret');  return secret;
  *     const id = newId();  await redis.set(key, id, 'EX', ttl, 'NX');  return redis.get(key);
  */
-import { usesParameter } from '../../interpreter/facts.js';
-import { canonicalName } from '../../knowledge/command-aliases.js';
-import { hasLockWord, isAcquireName } from '../../knowledge/vocabulary.js';
+import { usesParameter } from '../../interpreter/facts.ts';
+import { canonicalName } from '../../knowledge/command-aliases.ts';
+import { hasLockWord, isAcquireName } from '../../knowledge/vocabulary.ts';
 import {
   boundNames,
   calledName,
@@ -19,10 +19,10 @@ import {
   propertyName,
   someNode,
   type Node,
-} from '../../syntax.js';
-import type { ScannedCall } from './call-graph.js';
-import { receivesLockKey } from './named-keys.js';
-import { firstWord, specOfMethod } from './roles.js';
+} from '../../syntax.ts';
+import type { ScannedCall } from './call-graph.ts';
+import { receivesLockKey } from './named-keys.ts';
+import { firstWord, specOfMethod } from './roles.ts';
 
 export function isInitialisation(call: ScannedCall): boolean {
   const { node, name, enclosing } = call;

@@ -4,9 +4,9 @@
  *     function build(...parts) { assertFilled(parts); const key = `shop:${parts.join(':')}`; return key; }
  *     function checked(key) { if (key.length > 200) throw new RangeError(key); return key.trim(); }
  */
-import { leavesOf, type Value } from '../../interpreter/values.js';
-import { isKeyBuilderName } from '../../knowledge/vocabulary.js';
-import { once } from '../../memoize.js';
+import { leavesOf, type Value } from '../../interpreter/values.ts';
+import { isKeyBuilderName } from '../../knowledge/vocabulary.ts';
+import { once } from '../../memoize.ts';
 import {
   ancestorsInFunction,
   ancestorsOf,
@@ -25,8 +25,8 @@ import {
   unwrapExpression,
   type FunctionNode,
   type Node,
-} from '../../syntax.js';
-import type { Prescan } from './index.js';
+} from '../../syntax.ts';
+import type { Prescan } from './index.ts';
 
 export function mayBuildKey(fn: FunctionNode, args: readonly Value[]): boolean {
   const source = sourceOfResult(fn);

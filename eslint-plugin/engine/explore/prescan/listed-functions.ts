@@ -1,5 +1,5 @@
 /** Finds the functions that a call may run under another name: `for (const step of [claim, work, finish]) await step(job)`. */
-import { childrenOf, lastName, unwrapExpression, type Node, type TSESTree } from '../../syntax.js';
+import { childrenOf, lastName, unwrapExpression, type Node, type TSESTree } from '../../syntax.ts';
 
 /**
  * The names behind an alias, a list or a table that the call takes its callee from, or behind a list that it hands on.

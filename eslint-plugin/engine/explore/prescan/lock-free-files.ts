@@ -1,8 +1,8 @@
 /** Rules out files that use Redis but plainly contain no lock. */
-import { identifiersIn, usesParameter } from '../../interpreter/facts.js';
-import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
-import type { CommandSpec } from '../../knowledge/commands.js';
-import { isAcquireName, isReleaseName, isWrapperAcquireName } from '../../knowledge/vocabulary.js';
+import { identifiersIn, usesParameter } from '../../interpreter/facts.ts';
+import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.ts';
+import type { CommandSpec } from '../../knowledge/commands.ts';
+import { isAcquireName, isReleaseName, isWrapperAcquireName } from '../../knowledge/vocabulary.ts';
 import {
   ancestorsOf,
   calledName,
@@ -18,11 +18,11 @@ import {
   type Node,
   type Program,
   type TSESTree,
-} from '../../syntax.js';
-import type { ProjectView } from '../host.js';
-import { linkFile } from './imported-helpers.js';
-import type { Prescan } from './index.js';
-import { suggestsLock } from './named-keys.js';
+} from '../../syntax.ts';
+import type { ProjectView } from '../host.ts';
+import { linkFile } from './imported-helpers.ts';
+import type { Prescan } from './index.ts';
+import { suggestsLock } from './named-keys.ts';
 import {
   firstWord,
   isBareRelease,
@@ -30,7 +30,7 @@ import {
   LIBRARY_RELEASES,
   mentionsNx,
   specOfMethod,
-} from './roles.js';
+} from './roles.ts';
 
 /** True if every method only forwards a Redis command. Such adapters are analysed through their callers. */
 const isAdapter = ({ acquireCalls, releaseCalls, scripts }: Prescan): boolean =>

@@ -1,8 +1,8 @@
 /** The names that a file imports, declares at its top level and exports, in ES module and CommonJS syntax. */
-import { keyName } from '../../interpreter/classes.js';
-import { declaredBy } from '../../interpreter/definitions.js';
-import { importedName, requiredSource } from '../../interpreter/top-level.js';
-import { once } from '../../memoize.js';
+import { keyName } from '../../interpreter/classes.ts';
+import { declaredBy } from '../../interpreter/definitions.ts';
+import { importedName, requiredSource } from '../../interpreter/top-level.ts';
+import { once } from '../../memoize.ts';
 import {
   boundNames,
   calledName,
@@ -12,7 +12,7 @@ import {
   type Node,
   type Program,
   type TSESTree,
-} from '../../syntax.js';
+} from '../../syntax.ts';
 
 export interface Import {
   readonly source: string;

@@ -1,6 +1,6 @@
 /** A name heuristic for lock keys. Any call that receives one may be a wrapper around Redis. */
-import { hasLockWord, isBusyWord } from '../../knowledge/vocabulary.js';
-import { propertyName, unwrapExpression, type Node } from '../../syntax.js';
+import { hasLockWord, isBusyWord } from '../../knowledge/vocabulary.ts';
+import { propertyName, unwrapExpression, type Node } from '../../syntax.ts';
 
 export const suggestsLock = (text: string): boolean => hasLockWord(text) || isBusyWord(text);
 

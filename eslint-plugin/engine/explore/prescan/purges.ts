@@ -1,8 +1,8 @@
 /** Finds the code of other files that may delete a held lock by a pattern. It takes no lock itself, so nothing else leads a run there. */
-import { identifiersIn } from '../../interpreter/facts.js';
-import { constant } from '../../interpreter/values.js';
-import { isListedByGlob } from '../../models/redis/keys.js';
-import { defineScan } from '../../scans.js';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { constant } from '../../interpreter/values.ts';
+import { isListedByGlob } from '../../models/redis/keys.ts';
+import { defineScan } from '../../scans.ts';
 import {
   ancestorsOf,
   calledName,
@@ -13,7 +13,7 @@ import {
   receiverName,
   type Node,
   type TSESTree,
-} from '../../syntax.js';
+} from '../../syntax.ts';
 
 /** True if the code sends KEYS or SCAN. */
 export const sendsScan = defineScan(

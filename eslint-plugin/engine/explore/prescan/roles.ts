@@ -1,18 +1,18 @@
 /** Guesses the role of a call from its name and the shape of its arguments. */
-import { constructedIn, hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
-import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
-import { commandsOfKind, commandSpec, type CommandSpec } from '../../knowledge/commands.js';
-import { LIBRARIES } from '../../knowledge/libraries.js';
-import { isLogMethod } from '../../knowledge/logging.js';
+import { constructedIn, hasIdentifierLike, identifiersIn } from '../../interpreter/facts.ts';
+import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.ts';
+import { commandsOfKind, commandSpec, type CommandSpec } from '../../knowledge/commands.ts';
+import { LIBRARIES } from '../../knowledge/libraries.ts';
+import { isLogMethod } from '../../knowledge/logging.ts';
 import {
   hasLockWord,
   isClientName,
   isWrapperAcquireName,
   OWNER_SUFFIX,
   words,
-} from '../../knowledge/vocabulary.js';
-import { delegatedMethod } from '../../models/redis/arguments.js';
-import type { Wrapper } from '../../models/wrappers.js';
+} from '../../knowledge/vocabulary.ts';
+import { delegatedMethod } from '../../models/redis/arguments.ts';
+import type { Wrapper } from '../../models/wrappers.ts';
 import {
   ancestorsOf,
   calledName,
@@ -29,9 +29,9 @@ import {
   type Node,
   type Program,
   type TSESTree,
-} from '../../syntax.js';
-import type { CallRole, ProjectView } from '../host.js';
-import { receivesLockKey } from './named-keys.js';
+} from '../../syntax.ts';
+import type { CallRole, ProjectView } from '../host.ts';
+import { receivesLockKey } from './named-keys.ts';
 
 /** The role that a command can play in a lock. */
 const COMMAND_ROLES: CallRoles = new Map([

@@ -1,10 +1,10 @@
 /** The files of one analysis, each with its prescan. Another analysis may scan the same tree with other helpers. */
-import { Files, type SourceFile } from '../../interpreter/files.js';
-import { isLibrary } from '../../knowledge/libraries.js';
-import type { Program } from '../../syntax.js';
-import type { ProjectView } from '../host.js';
-import { linkFile } from './imported-helpers.js';
-import type { Prescan } from './index.js';
+import { Files, type SourceFile } from '../../interpreter/files.ts';
+import { isLibrary } from '../../knowledge/libraries.ts';
+import type { Program } from '../../syntax.ts';
+import type { ProjectView } from '../host.ts';
+import { linkFile } from './imported-helpers.ts';
+import type { Prescan } from './index.ts';
 
 export class ScannedFiles extends Files {
   private readonly scans = new Map<Program, Prescan>();

@@ -1,10 +1,10 @@
 /** Syntactic signs of code that makes or keeps a lock's token. They decide only what is executed, never a verdict. */
-import { hasDecorators } from '../../interpreter/class-layout.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import { uniquenessOf } from '../../knowledge/generators.js';
-import { isOwnerName } from '../../knowledge/vocabulary.js';
-import { once } from '../../memoize.js';
-import { defineScan } from '../../scans.js';
+import { hasDecorators } from '../../interpreter/class-layout.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { uniquenessOf } from '../../knowledge/generators.ts';
+import { isOwnerName } from '../../knowledge/vocabulary.ts';
+import { once } from '../../memoize.ts';
+import { defineScan } from '../../scans.ts';
 import {
   ancestorsOf,
   calledName,
@@ -17,8 +17,8 @@ import {
   type Node,
   type Program,
   type TSESTree,
-} from '../../syntax.js';
-import { bindingsIn } from './module-bindings.js';
+} from '../../syntax.ts';
+import { bindingsIn } from './module-bindings.ts';
 
 /** The sizes, in characters, up to which code is executed only because it may generate a token. */
 const MAX_MODULE = 4_000;

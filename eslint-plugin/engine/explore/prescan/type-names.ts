@@ -1,5 +1,5 @@
 /** Reads the name in a type annotation. */
-import type { Node } from '../../syntax.js';
+import type { Node } from '../../syntax.ts';
 
 /** `Store` in `: Store`, `: Store | null` and `: Promise<Store>`. JavaScript-only parsers omit annotations. */
 export function typeNameIn(type: Node | null | undefined): string | null {

@@ -1,7 +1,7 @@
 /** Methods of Map, Set, WeakMap and WeakSet. */
-import { callValue } from '../calls.js';
-import { bool, fingerprintAll, listOf, UNDEFINED, unknown, type Collection, type Value } from '../values.js';
-import type { Method, Methods } from './index.js';
+import { callValue } from '../calls.ts';
+import { bool, fingerprintAll, listOf, UNDEFINED, unknown, type Collection, type Value } from '../values.ts';
+import type { Method, Methods } from './index.ts';
 
 /** Wraps a mutating method. After a loop of unknown length, the receiver may hold further items. */
 const mutating =

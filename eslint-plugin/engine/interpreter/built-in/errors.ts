@@ -1,6 +1,6 @@
 /** `Error` and its built-in subclasses. */
-import { propertyOf } from '../members.js';
-import type { Scope } from '../scope.js';
+import { propertyOf } from '../members.ts';
+import type { Scope } from '../scope.ts';
 import {
   concat,
   constant,
@@ -10,7 +10,7 @@ import {
   unknown,
   type Instance,
   type Value,
-} from '../values.js';
+} from '../values.ts';
 
 export const isError = (name: string): boolean =>
   /^(?:Aggregate|Eval|Range|Reference|Syntax|Type|URI)?Error$/.test(name);

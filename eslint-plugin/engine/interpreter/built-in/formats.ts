@@ -1,8 +1,8 @@
 /** Format strings: `util.format('lock:%s', id)` and its equivalents in other languages. */
-import { asString } from '../operators.js';
-import { concat, constant, type Value } from '../values.js';
-import type { CallSite } from './index.js';
-import { fillText } from './substrings.js';
+import { asString } from '../operators.ts';
+import { concat, constant, type Value } from '../values.ts';
+import type { CallSite } from './index.ts';
+import { fillText } from './substrings.ts';
 
 /** `%s`, `%08d`, `%(name)s` */
 const BEHIND_PERCENT = /%(?:\(\w+\))?[-+# 0]*\d*(?:\.\d+)?[a-zA-Z]/;

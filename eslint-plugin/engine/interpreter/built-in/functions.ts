@@ -1,8 +1,8 @@
 /** Methods of functions. */
-import { callMethod, callValue } from '../calls.js';
-import { itemsOf } from '../iteration.js';
-import { nativeFunction, UNDEFINED, type Unknown, type Value } from '../values.js';
-import type { CallSite, Methods } from './index.js';
+import { callMethod, callValue } from '../calls.ts';
+import { itemsOf } from '../iteration.ts';
+import { nativeFunction, UNDEFINED, type Unknown, type Value } from '../values.ts';
+import type { CallSite, Methods } from './index.ts';
 
 export const itemsIn = (args: Value | undefined, { site, scope }: CallSite): readonly Value[] =>
   args && args.kind !== 'constant' ? itemsOf(args, site, scope) : [];

@@ -1,10 +1,10 @@
 /** The global functions and constructors of the language, by their names. */
-import { recordOperands } from '../folded-numbers.js';
-import { itemsOf } from '../iteration.js';
-import { knownEntries, ownEntries, propertyOf, setProperty } from '../members.js';
-import { asString, not } from '../operators.js';
-import type { ExternalCall } from '../run.js';
-import type { Scope } from '../scope.js';
+import { recordOperands } from '../folded-numbers.ts';
+import { itemsOf } from '../iteration.ts';
+import { knownEntries, ownEntries, propertyOf, setProperty } from '../members.ts';
+import { asString, not } from '../operators.ts';
+import type { ExternalCall } from '../run.ts';
+import type { Scope } from '../scope.ts';
 import {
   bool,
   boundedId,
@@ -20,15 +20,15 @@ import {
   type List,
   type Unknown,
   type Value,
-} from '../values.js';
-import { errorPrototype, isError, makeError } from './errors.js';
-import { FORMATS } from './formats.js';
-import { itemsIn } from './functions.js';
-import { callHost } from './host.js';
-import type { CallSite } from './index.js';
-import { LIST, newList } from './lists.js';
-import { hasOwn } from './objects.js';
-import { makePromise, PROMISE_STATICS } from './promises.js';
+} from '../values.ts';
+import { errorPrototype, isError, makeError } from './errors.ts';
+import { FORMATS } from './formats.ts';
+import { itemsIn } from './functions.ts';
+import { callHost } from './host.ts';
+import type { CallSite } from './index.ts';
+import { LIST, newList } from './lists.ts';
+import { hasOwn } from './objects.ts';
+import { makePromise, PROMISE_STATICS } from './promises.ts';
 
 /** Returns undefined if the result is unknown. */
 type Global = (args: readonly Value[], callSite: CallSite) => Value | undefined;

@@ -1,7 +1,7 @@
 /** Evaluates pure built-ins natively, converting concrete values to real JavaScript values and back. */
-import { callValue } from '../calls.js';
-import { raise, Stopped } from '../flow.js';
-import { ownEntries } from '../members.js';
+import { callValue } from '../calls.ts';
+import { raise, Stopped } from '../flow.ts';
+import { ownEntries } from '../members.ts';
 import {
   constant,
   isOversized,
@@ -12,11 +12,11 @@ import {
   type Function,
   type Primitive,
   type Value,
-} from '../values.js';
-import { itemsOfCollection } from './collections.js';
-import { makeError } from './errors.js';
-import type { CallSite } from './index.js';
-import { compileRegExp, NotConcrete } from './regexp.js';
+} from '../values.ts';
+import { itemsOfCollection } from './collections.ts';
+import { makeError } from './errors.ts';
+import type { CallSite } from './index.ts';
+import { compileRegExp, NotConcrete } from './regexp.ts';
 
 /** Marks a value that is not concrete. */
 const UNKNOWN = Symbol('unknown');

@@ -1,15 +1,15 @@
 /** Looks up built-in methods and properties by the kind of value. */
-import { isErrorSlot } from '../../knowledge/result-wrappers.js';
-import type { Node } from '../../syntax.js';
-import { isUnknownKey } from '../keys.js';
-import type { Scope } from '../scope.js';
-import { constant, NULL, unknown, type Value } from '../values.js';
-import { COLLECTION } from './collections.js';
-import { BORROWED, FUNCTION } from './functions.js';
-import { LIST, LIST_OF_ANYTHING } from './lists.js';
-import { OBJECT } from './objects.js';
-import { PROMISE } from './promises.js';
-import { stringMethod } from './strings.js';
+import { isErrorSlot } from '../../knowledge/result-wrappers.ts';
+import type { Node } from '../../syntax.ts';
+import { isUnknownKey } from '../keys.ts';
+import type { Scope } from '../scope.ts';
+import { constant, NULL, unknown, type Value } from '../values.ts';
+import { COLLECTION } from './collections.ts';
+import { BORROWED, FUNCTION } from './functions.ts';
+import { LIST, LIST_OF_ANYTHING } from './lists.ts';
+import { OBJECT } from './objects.ts';
+import { PROMISE } from './promises.ts';
+import { stringMethod } from './strings.ts';
 
 export interface CallSite {
   readonly site: Node;

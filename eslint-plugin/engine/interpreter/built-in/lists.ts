@@ -1,7 +1,7 @@
 /** Methods of arrays. */
-import { callValue } from '../calls.js';
-import { itemsOf } from '../iteration.js';
-import { asString, equal, joinItems } from '../operators.js';
+import { callValue } from '../calls.ts';
+import { itemsOf } from '../iteration.ts';
+import { asString, equal, joinItems } from '../operators.ts';
 import {
   bool,
   boundList,
@@ -15,8 +15,8 @@ import {
   unknown,
   type List,
   type Value,
-} from '../values.js';
-import type { CallSite, Method, Methods } from './index.js';
+} from '../values.ts';
+import type { CallSite, Method, Methods } from './index.ts';
 
 export const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
   listOf(`list:${scope.activation.idAt(site)}`, items, open);

@@ -1,8 +1,8 @@
 /** Methods of all objects, and those of regular expressions. */
-import { asString } from '../operators.js';
-import { bool, constant, UNDEFINED, type Instance } from '../values.js';
-import { callHost, toRegExp } from './host.js';
-import type { Method, Methods } from './index.js';
+import { asString } from '../operators.ts';
+import { bool, constant, UNDEFINED, type Instance } from '../values.ts';
+import { callHost, toRegExp } from './host.ts';
+import type { Method, Methods } from './index.ts';
 
 /** Implements `exec` and `test`, keeping `lastIndex` between calls. */
 const search =

@@ -1,6 +1,6 @@
 /** Methods of promises, and `Promise` itself. */
-import { callValue } from '../calls.js';
-import { fulfilled, pending, reject, rejected, rejectOnThrow, resolve, whenReady } from '../promises.js';
+import { callValue } from '../calls.ts';
+import { fulfilled, pending, reject, rejected, rejectOnThrow, resolve, whenReady } from '../promises.ts';
 import {
   constant,
   isCallResult,
@@ -11,9 +11,9 @@ import {
   unknown,
   type Promised,
   type Value,
-} from '../values.js';
-import { makeError } from './errors.js';
-import type { CallSite, Methods } from './index.js';
+} from '../values.ts';
+import { makeError } from './errors.ts';
+import type { CallSite, Methods } from './index.ts';
 
 type Handler = ((outcome: Value) => Value) | undefined;
 

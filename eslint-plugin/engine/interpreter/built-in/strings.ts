@@ -1,5 +1,5 @@
 /** String and number methods. Concrete calls are evaluated; other results are identified by their inputs. */
-import { callValue } from '../calls.js';
+import { callValue } from '../calls.ts';
 import {
   bool,
   clientReply,
@@ -10,11 +10,11 @@ import {
   MAX_STRING_LENGTH,
   unknown,
   type Value,
-} from '../values.js';
-import { callHost } from './host.js';
-import type { CallSite, Method } from './index.js';
-import { splitAtSeparator, testForPart } from './substrings.js';
-import { compileRegExp } from './regexp.js';
+} from '../values.ts';
+import { callHost } from './host.ts';
+import type { CallSite, Method } from './index.ts';
+import { splitAtSeparator, testForPart } from './substrings.ts';
+import { compileRegExp } from './regexp.ts';
 
 const PURE = new Set(
   (

@@ -1,6 +1,6 @@
 /** Evaluates `startsWith`, `endsWith`, `includes` and `split` on strings with symbolic parts. */
-import type { Run } from '../run.js';
-import { concat, constant, derivesFrom, leavesOf, listOf, unwrapTemplate, type Value } from '../values.js';
+import type { Run } from '../run.ts';
+import { concat, constant, derivesFrom, leavesOf, listOf, unwrapTemplate, type Value } from '../values.ts';
 
 const METHODS = ['startsWith', 'endsWith', 'includes'] as const;
 

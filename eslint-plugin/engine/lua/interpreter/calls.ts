@@ -1,11 +1,11 @@
 /** Calling values, and the functions that a script defines. */
-import { unknown } from '../../interpreter/values.js';
-import { rangeOf, type lua } from '../ast.js';
-import { raise } from './errors.js';
-import { runBody } from './execute.js';
-import { Scope } from './scope.js';
-import type { Site } from './script.js';
-import { at, typeName, type Lua, type Routine } from './values.js';
+import { unknown } from '../../interpreter/values.ts';
+import { rangeOf, type lua } from '../ast.ts';
+import { raise } from './errors.ts';
+import { runBody } from './execute.ts';
+import { Scope } from './scope.ts';
+import type { Site } from './script.ts';
+import { at, typeName, type Lua, type Routine } from './values.ts';
 
 export function callValue(callee: Lua, args: readonly Lua[], site: Site): readonly Lua[] {
   if (callee.kind === 'routine') return site.script.nested(() => callee.call(args, site));

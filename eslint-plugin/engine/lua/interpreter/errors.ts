@@ -1,7 +1,7 @@
 /** Errors that a script throws by itself. Those of Redis come as the engine's `Thrown`. */
-import { constant } from '../../interpreter/values.js';
-import type { Range } from '../ast.js';
-import type { Lua } from './values.js';
+import { constant } from '../../interpreter/values.ts';
+import type { Range } from '../ast.ts';
+import type { Lua } from './values.ts';
 
 export class LuaError extends Error {
   readonly value: Lua;

@@ -1,11 +1,11 @@
 /** Expressions: one function for each kind of node. */
-import { bool, concat, constant, unknown, unwrapTemplate } from '../../interpreter/values.js';
-import { callArguments, isCall, rangeOf, stringValue, type Call, type lua } from '../ast.js';
-import { HOLE } from '../parse.js';
-import { callValue, makeRoutine } from './calls.js';
-import { binary, unary } from './operators.js';
-import type { Scope } from './scope.js';
-import { at, isNil, NIL, read, table, write, type Lua } from './values.js';
+import { bool, concat, constant, unknown, unwrapTemplate } from '../../interpreter/values.ts';
+import { callArguments, isCall, rangeOf, stringValue, type Call, type lua } from '../ast.ts';
+import { HOLE } from '../parse.ts';
+import { callValue, makeRoutine } from './calls.ts';
+import { binary, unary } from './operators.ts';
+import type { Scope } from './scope.ts';
+import { at, isNil, NIL, read, table, write, type Lua } from './values.ts';
 
 type Evaluator<Node> = (node: Node, scope: Scope) => Lua;
 type Evaluators = { readonly [Node in lua.Expression as Node['type']]?: Evaluator<Node> };

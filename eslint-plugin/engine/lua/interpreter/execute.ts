@@ -1,12 +1,12 @@
 /** Statements: one function for each kind of node. */
-import { ITEMS_OF_MANY } from '../../interpreter/iteration.js';
-import { constant, unknown } from '../../interpreter/values.js';
-import { assignedNames, isCall, rangeOf, type lua } from '../ast.js';
-import { callValue, makeRoutine } from './calls.js';
-import { raise } from './errors.js';
-import { call, evaluate, evaluateAll } from './evaluate.js';
-import type { Scope } from './scope.js';
-import { asNumber, at, isNil, write, type Lua } from './values.js';
+import { ITEMS_OF_MANY } from '../../interpreter/iteration.ts';
+import { constant, unknown } from '../../interpreter/values.ts';
+import { assignedNames, isCall, rangeOf, type lua } from '../ast.ts';
+import { callValue, makeRoutine } from './calls.ts';
+import { raise } from './errors.ts';
+import { call, evaluate, evaluateAll } from './evaluate.ts';
+import type { Scope } from './scope.ts';
+import { asNumber, at, isNil, write, type Lua } from './values.ts';
 
 /** An abrupt completion; null if the next statement runs. */
 export type Completion = readonly Lua[] | 'break' | null;

@@ -1,9 +1,9 @@
 /** Operators, on known and unknown values. */
-import { equal, not, ON_CONSTANTS } from '../../interpreter/operators.js';
-import { bool, concat, constant, type Value } from '../../interpreter/values.js';
-import { raise } from './errors.js';
-import { condition, isMissing, truthOf, type Script } from './script.js';
-import { asNumber, asString, derived, isLua, isNil, itemsOf, typeName, type Lua } from './values.js';
+import { equal, not, ON_CONSTANTS } from '../../interpreter/operators.ts';
+import { bool, concat, constant, type Value } from '../../interpreter/values.ts';
+import { raise } from './errors.ts';
+import { condition, isMissing, truthOf, type Script } from './script.ts';
+import { asNumber, asString, derived, isLua, isNil, itemsOf, typeName, type Lua } from './values.ts';
 
 const ARITHMETIC: Readonly<Record<string, (a: number, b: number) => number>> = {
   '+': (a, b) => a + b,

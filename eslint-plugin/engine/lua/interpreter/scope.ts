@@ -1,6 +1,6 @@
 /** Lexical scopes and call frames. */
-import type { Script } from './script.js';
-import { NIL, type Lua } from './values.js';
+import type { Script } from './script.ts';
+import { NIL, type Lua } from './values.ts';
 
 /** One call of a function, or the script itself. */
 export interface Frame {

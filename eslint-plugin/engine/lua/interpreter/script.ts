@@ -1,9 +1,9 @@
 /** The state of one run of a script. */
-import { not } from '../../interpreter/operators.js';
-import { unknown, type Unknown, type Value } from '../../interpreter/values.js';
-import { rangeOf, type Call, type Range } from '../ast.js';
-import { TooLong, type ScriptError } from './errors.js';
-import { NIL, type Lua } from './values.js';
+import { not } from '../../interpreter/operators.ts';
+import { unknown, type Unknown, type Value } from '../../interpreter/values.ts';
+import { rangeOf, type Call, type Range } from '../ast.ts';
+import { TooLong, type ScriptError } from './errors.ts';
+import { NIL, type Lua } from './values.ts';
 
 export interface ScriptHost {
   /**

@@ -1,7 +1,7 @@
 /** Lua values: the engine's symbolic values, plus tables and functions. */
-import { constant, NULL, unknown, type Value } from '../../interpreter/values.js';
-import { raise } from './errors.js';
-import type { Site } from './script.js';
+import { constant, NULL, unknown, type Value } from '../../interpreter/values.ts';
+import { raise } from './errors.ts';
+import type { Site } from './script.ts';
 
 export type Lua = Value | Table | Routine;
 

@@ -1,16 +1,16 @@
 /** Analyses a script without its caller: explores its paths, and finds the changes that no ownership check guards. */
-import { groupBy } from '../../groups.js';
-import { ignoreThrown } from '../../interpreter/flow.js';
-import { unknown } from '../../interpreter/values.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { memoizeByName } from '../../memoize.js';
-import type { lua, Range } from '../ast.js';
-import type { ScriptError } from '../interpreter/errors.js';
-import { Script } from '../interpreter/script.js';
-import { HOLE, parseLua } from '../parse.js';
-import { callsIn, runChunk } from '../run.js';
-import { ScriptPath, type Mutation } from './path.js';
-import { ARGV, isPassedBesideKeys, KEYS, originOfKey, prefixOf, type KeyOrigin } from './values.js';
+import { groupBy } from '../../groups.ts';
+import { ignoreThrown } from '../../interpreter/flow.ts';
+import { unknown } from '../../interpreter/values.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { memoizeByName } from '../../memoize.ts';
+import type { lua, Range } from '../ast.ts';
+import type { ScriptError } from '../interpreter/errors.ts';
+import { Script } from '../interpreter/script.ts';
+import { HOLE, parseLua } from '../parse.ts';
+import { callsIn, runChunk } from '../run.ts';
+import { ScriptPath, type Mutation } from './path.ts';
+import { ARGV, isPassedBesideKeys, KEYS, originOfKey, prefixOf, type KeyOrigin } from './values.ts';
 
 export interface ScriptEffect {
   /** In upper case. */

@@ -1,7 +1,7 @@
 /** Recognises a script that deletes a key, and at most tests before whether it exists. */
-import { nodesIn, type lua } from '../ast.js';
-import { parseLua } from '../parse.js';
-import { isDeleteOf, isNamed, isOnlyOn, isRedisCall, kindOf, positionIn } from './outline.js';
+import { nodesIn, type lua } from '../ast.ts';
+import { parseLua } from '../parse.ts';
+import { isDeleteOf, isNamed, isOnlyOn, isRedisCall, kindOf, positionIn } from './outline.ts';
 
 /**
  * False if the script does anything else with the key, or walks through KEYS or ARGV.

@@ -1,8 +1,8 @@
 /** Selects the unguarded effects of a script that surely hit a lock. It serves both JavaScript strings and `.lua` files. */
-import { commandSpec } from '../../knowledge/commands.js';
-import { hasLockWord } from '../../knowledge/vocabulary.js';
-import type { Range } from '../ast.js';
-import { analyzeScript, type ScriptEffect } from './analyze.js';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { hasLockWord } from '../../knowledge/vocabulary.ts';
+import type { Range } from '../ast.ts';
+import { analyzeScript, type ScriptEffect } from './analyze.ts';
 
 interface ScriptContext {
   /** True if the file, the function or the keys around the script are named as a lock. */

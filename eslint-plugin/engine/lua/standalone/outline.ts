@@ -1,7 +1,7 @@
 /** What a script's tree shows without running it. Fixes use it to tell a plain release or renewal from a script that does more. */
-import { commandSpec, type CommandKind, type CommandSpec } from '../../knowledge/commands.js';
-import { callArguments, isCall, nodesIn, stringValue, type lua } from '../ast.js';
-import { parseLua } from '../parse.js';
+import { commandSpec, type CommandKind, type CommandSpec } from '../../knowledge/commands.ts';
+import { callArguments, isCall, nodesIn, stringValue, type lua } from '../ast.ts';
+import { parseLua } from '../parse.ts';
 
 export interface ScriptOutline {
   /** The kind of each `redis.call`, in source order; null for a command that is unknown or computed. */

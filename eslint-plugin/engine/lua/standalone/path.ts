@@ -1,13 +1,13 @@
 /** The host for one path through a standalone script. Redis may hold anything, so every reply that can differ is a decision. */
-import { PathCondition } from '../../interpreter/path-condition.js';
-import { constant, unknown, type Unknown, type Value } from '../../interpreter/values.js';
-import { commandSpec, TTL_OPTIONS, type CommandSpec } from '../../knowledge/commands.js';
-import { comparisonOf, parseOptions } from '../../knowledge/options.js';
-import { callArguments, type Call, type Range } from '../ast.js';
-import type { ScriptError } from '../interpreter/errors.js';
-import type { ScriptHost } from '../interpreter/script.js';
-import { isNil, NIL } from '../interpreter/values.js';
-import { provenanceOf, storedValue } from './values.js';
+import { PathCondition } from '../../interpreter/path-condition.ts';
+import { constant, unknown, type Unknown, type Value } from '../../interpreter/values.ts';
+import { commandSpec, TTL_OPTIONS, type CommandSpec } from '../../knowledge/commands.ts';
+import { comparisonOf, parseOptions } from '../../knowledge/options.ts';
+import { callArguments, type Call, type Range } from '../ast.ts';
+import type { ScriptError } from '../interpreter/errors.ts';
+import type { ScriptHost } from '../interpreter/script.ts';
+import { isNil, NIL } from '../interpreter/values.ts';
+import { provenanceOf, storedValue } from './values.ts';
 
 export interface Decision {
   /**

@@ -1,6 +1,6 @@
 /** The symbolic inputs of a script that is analysed without its caller, and where a value comes from. */
-import { somePart, unknown, type Unknown, type Value } from '../../interpreter/values.js';
-import { HOLE } from '../parse.js';
+import { somePart, unknown, type Unknown, type Value } from '../../interpreter/values.ts';
+import { HOLE } from '../parse.ts';
 
 export const KEYS = unknown('KEYS', 'parameter', { name: 'KEYS' });
 export const ARGV = unknown('ARGV', 'parameter', { name: 'ARGV' });

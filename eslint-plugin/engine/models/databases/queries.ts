@@ -1,17 +1,17 @@
 /** Reads a run's external calls as database queries. A chain such as `knex('seats').where(…).update(…)` is one query. */
-import type { Run, TraceEvent } from '../../interpreter/run.js';
-import { partsOf, propertyIn, somePart, type Value } from '../../interpreter/values.js';
+import type { Run, TraceEvent } from '../../interpreter/run.ts';
+import { partsOf, propertyIn, somePart, type Value } from '../../interpreter/values.ts';
 import {
   isStoreName,
   nounOf,
   operationOfMethod,
   operationOfSql,
   type Operation,
-} from '../../knowledge/orms.js';
-import { once } from '../../memoize.js';
-import { calledName, receiverName, type Node } from '../../syntax.js';
-import type { Command } from '../redis/server.js';
-import { sqlIn } from './updates.js';
+} from '../../knowledge/orms.ts';
+import { once } from '../../memoize.ts';
+import { calledName, receiverName, type Node } from '../../syntax.ts';
+import type { Command } from '../redis/server.ts';
+import { sqlIn } from './updates.ts';
 
 export interface Query {
   /** Undefined for a call that is not recognised. */

@@ -1,9 +1,9 @@
 /** Relates two queries: whether they concern one record, and which of its fields they use and change. */
-import type { TraceEvent } from '../../interpreter/run.js';
-import { leavesOf, propertyIn, type Value } from '../../interpreter/values.js';
-import { isIdentityNoun, isStateNoun, nounOf, operationOfMethod } from '../../knowledge/orms.js';
-import { receiverName } from '../../syntax.js';
-import { methodOf, someInput, type Query } from './queries.js';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { leavesOf, propertyIn, type Value } from '../../interpreter/values.ts';
+import { isIdentityNoun, isStateNoun, nounOf, operationOfMethod } from '../../knowledge/orms.ts';
+import { receiverName } from '../../syntax.ts';
+import { methodOf, someInput, type Query } from './queries.ts';
 
 /** Members and methods that lead from a result to its record. */
 const UNWRAPS = /^(?:\d*|item|rows|data|length|rowCount|get|orElse\w*|isPresent|isEmpty|toObject|toJSON)$/;

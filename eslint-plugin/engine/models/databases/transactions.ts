@@ -1,13 +1,13 @@
 /** Finds the database transaction that a query runs in, and the point in the trace at which it commits. */
-import { decoratorsOf } from '../../interpreter/class-layout.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import type { Run } from '../../interpreter/run.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { fingerprint, propertyIn, type Value } from '../../interpreter/values.js';
-import { AMBIENT_DATABASE, TRANSACTION_DECORATOR } from '../../knowledge/orms.js';
-import { once } from '../../memoize.js';
-import { boundNames, lastName, type FunctionNode, type Node } from '../../syntax.js';
-import { queriesOf, someInput, type Query } from './queries.js';
+import { decoratorsOf } from '../../interpreter/class-layout.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import type { Run } from '../../interpreter/run.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { fingerprint, propertyIn, type Value } from '../../interpreter/values.ts';
+import { AMBIENT_DATABASE, TRANSACTION_DECORATOR } from '../../knowledge/orms.ts';
+import { once } from '../../memoize.ts';
+import { boundNames, lastName, type FunctionNode, type Node } from '../../syntax.ts';
+import { queriesOf, someInput, type Query } from './queries.ts';
 
 export interface Transaction {
   /** The indexes of its first event and of its commit. */

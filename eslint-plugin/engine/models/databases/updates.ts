@@ -1,6 +1,6 @@
 /** Recognises database updates and their conditions, in ORMs and in SQL. */
-import { propertyIn, type Value } from '../../interpreter/values.js';
-import type { Query } from './queries.js';
+import { propertyIn, type Value } from '../../interpreter/values.ts';
+import type { Query } from './queries.ts';
 
 export interface DatabaseCall {
   readonly name: string;

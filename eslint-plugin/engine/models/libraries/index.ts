@@ -1,8 +1,8 @@
 /** Models the calls of lock libraries on the Redis model. */
-import { callValue } from '../../interpreter/calls.js';
-import { catchThrown } from '../../interpreter/flow.js';
-import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../../interpreter/promises.js';
-import type { ExternalCall } from '../../interpreter/run.js';
+import { callValue } from '../../interpreter/calls.ts';
+import { catchThrown } from '../../interpreter/flow.ts';
+import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../../interpreter/promises.ts';
+import type { ExternalCall } from '../../interpreter/run.ts';
 import {
   bool,
   concat,
@@ -16,18 +16,18 @@ import {
   unknown,
   type Unknown,
   type Value,
-} from '../../interpreter/values.js';
+} from '../../interpreter/values.ts';
 import {
   LIBRARIES,
   type AcquireMethod,
   type ArgumentLocation,
   type LockLibrary,
-} from '../../knowledge/libraries.js';
-import { calleePath } from '../platform.js';
-import { beginCommand, UNREACHABLE } from '../redis/begin.js';
-import { changeIfOwner } from '../redis/scripts.js';
-import type { KeyState, Server } from '../redis/server.js';
-import { keepLease, trackLease } from './kept-lease.js';
+} from '../../knowledge/libraries.ts';
+import { calleePath } from '../platform.ts';
+import { beginCommand, UNREACHABLE } from '../redis/begin.ts';
+import { changeIfOwner } from '../redis/scripts.ts';
+import type { KeyState, Server } from '../redis/server.ts';
+import { keepLease, trackLease } from './kept-lease.ts';
 import {
   fail,
   invokeCallback,
@@ -37,7 +37,7 @@ import {
   optionOf,
   outageResult,
   type LeaseOperation,
-} from './lease.js';
+} from './lease.ts';
 
 const METHODS: ReadonlySet<string> = new Set(
   LIBRARIES.flatMap((library) => [

@@ -1,11 +1,11 @@
 /** Models `trackLease` and `keepLease` of our runtime, which renew a lock that other code acquires and releases. */
-import { raise } from '../../interpreter/flow.js';
-import type { ExternalCall, Run } from '../../interpreter/run.js';
-import { NULL, UNDEFINED, type Value } from '../../interpreter/values.js';
-import type { LockLibrary } from '../../knowledge/libraries.js';
-import { once } from '../../memoize.js';
-import type { Command, KeyState, Server } from '../redis/server.js';
-import { errorAt, Lease } from './lease.js';
+import { raise } from '../../interpreter/flow.ts';
+import type { ExternalCall, Run } from '../../interpreter/run.ts';
+import { NULL, UNDEFINED, type Value } from '../../interpreter/values.ts';
+import type { LockLibrary } from '../../knowledge/libraries.ts';
+import { once } from '../../memoize.ts';
+import type { Command, KeyState, Server } from '../redis/server.ts';
+import { errorAt, Lease } from './lease.ts';
 
 interface KeptLeases {
   /** The ids of the tracked tokens. */

@@ -1,9 +1,9 @@
 /** A lock that a library has acquired, with its handle and abort signal. */
-import { callValue } from '../../interpreter/calls.js';
-import { raise } from '../../interpreter/flow.js';
-import { ASYNC_DISPOSE } from '../../interpreter/keys.js';
-import { fulfilled, pending, rejected, whenReady } from '../../interpreter/promises.js';
-import type { ExternalCall } from '../../interpreter/run.js';
+import { callValue } from '../../interpreter/calls.ts';
+import { raise } from '../../interpreter/flow.ts';
+import { ASYNC_DISPOSE } from '../../interpreter/keys.ts';
+import { fulfilled, pending, rejected, whenReady } from '../../interpreter/promises.ts';
+import type { ExternalCall } from '../../interpreter/run.ts';
 import {
   bool,
   clientReply,
@@ -19,12 +19,12 @@ import {
   type Instance,
   type Unknown,
   type Value,
-} from '../../interpreter/values.js';
-import type { Failure, LockLibrary } from '../../knowledge/libraries.js';
-import { once } from '../../memoize.js';
-import type { Node } from '../../syntax.js';
-import { beginCommand, UNREACHABLE } from '../redis/begin.js';
-import type { Command, KeyState, Server } from '../redis/server.js';
+} from '../../interpreter/values.ts';
+import type { Failure, LockLibrary } from '../../knowledge/libraries.ts';
+import { once } from '../../memoize.ts';
+import type { Node } from '../../syntax.ts';
+import { beginCommand, UNREACHABLE } from '../redis/begin.ts';
+import type { Command, KeyState, Server } from '../redis/server.ts';
 
 export type LeaseOperation = 'delete' | 'extend';
 

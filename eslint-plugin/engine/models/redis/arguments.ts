@@ -1,9 +1,9 @@
 /** Reads the arguments of raw commands and of script calls, in the style of any client. */
-import { constant, unknown, type Value } from '../../interpreter/values.js';
-import { isModelledCommand } from '../../knowledge/commands.js';
-import { isClientName } from '../../knowledge/vocabulary.js';
-import { isResultDiscarded, lastName, type Node } from '../../syntax.js';
-import type { Command } from './server.js';
+import { constant, unknown, type Value } from '../../interpreter/values.ts';
+import { isModelledCommand } from '../../knowledge/commands.ts';
+import { isClientName } from '../../knowledge/vocabulary.ts';
+import { isResultDiscarded, lastName, type Node } from '../../syntax.ts';
+import type { Command } from './server.ts';
 
 export interface RawCommand {
   readonly name: string;

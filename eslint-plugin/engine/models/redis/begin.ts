@@ -1,9 +1,9 @@
 /** Registers a command with the server model and records it in the trace. */
-import type { ExternalCall } from '../../interpreter/run.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { FALSE, propertyIn, truth, unknown, type Value } from '../../interpreter/values.js';
-import { isClientPackage } from '../../knowledge/clients.js';
-import type { Command, Server } from './server.js';
+import type { ExternalCall } from '../../interpreter/run.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { FALSE, propertyIn, truth, unknown, type Value } from '../../interpreter/values.ts';
+import { isClientPackage } from '../../knowledge/clients.ts';
+import type { Command, Server } from './server.ts';
 
 /** The client package that a value derives from. */
 export function packageOf(client: Value | null | undefined, depth = 5): string | null {

@@ -1,7 +1,7 @@
 /** Recognises the calls of Redis clients, and executes them on the server model. */
-import { raise } from '../../interpreter/flow.js';
-import type { ExternalCall } from '../../interpreter/run.js';
-import { Scope, type Activation } from '../../interpreter/scope.js';
+import { raise } from '../../interpreter/flow.ts';
+import type { ExternalCall } from '../../interpreter/run.ts';
+import { Scope, type Activation } from '../../interpreter/scope.ts';
 import {
   fingerprintAll,
   itemIndexOf,
@@ -12,15 +12,15 @@ import {
   UNDEFINED,
   unknown,
   type Value,
-} from '../../interpreter/values.js';
-import { FIRST_WITH_KEY_PREFIX } from '../../knowledge/clients.js';
-import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
-import { isModelledCommand } from '../../knowledge/commands.js';
-import { isClientName } from '../../knowledge/vocabulary.js';
-import { calledName, functionAround, inferredName, receiverName, someNode, type Node } from '../../syntax.js';
-import type { ProjectSettings } from '../index.js';
-import { calleePath } from '../platform.js';
-import { deliverReply, endsWithCallback, type Send } from './delivery.js';
+} from '../../interpreter/values.ts';
+import { FIRST_WITH_KEY_PREFIX } from '../../knowledge/clients.ts';
+import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.ts';
+import { isModelledCommand } from '../../knowledge/commands.ts';
+import { isClientName } from '../../knowledge/vocabulary.ts';
+import { calledName, functionAround, inferredName, receiverName, someNode, type Node } from '../../syntax.ts';
+import type { ProjectSettings } from '../index.ts';
+import { calleePath } from '../platform.ts';
+import { deliverReply, endsWithCallback, type Send } from './delivery.ts';
 import {
   delegatedMethod,
   hasCustomNxOption,
@@ -29,18 +29,18 @@ import {
   readRaw,
   unwrapCommandObject,
   type ScriptCall,
-} from './arguments.js';
-import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
-import { executeCommand } from './commands.js';
-import { FieldLocks, type KeyCommand } from './field-lock.js';
-import { isListedByGlob } from './keys.js';
-import { isOfOtherStore, isOtherReceiver } from './receivers.js';
-import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
-import { readRest, responseWith, REST_CLIENT, splitPipeline } from './rest.js';
-import { globOf, listsStrings, streamOf } from './scans.js';
-import { runOnServer, type Scripts } from './scripts.js';
-import type { Command, Server } from './server.js';
-import { hasNxOption, readSpelling } from './spellings.js';
+} from './arguments.ts';
+import { beginCommand, packageOf, UNREACHABLE } from './begin.ts';
+import { executeCommand } from './commands.ts';
+import { FieldLocks, type KeyCommand } from './field-lock.ts';
+import { isListedByGlob } from './keys.ts';
+import { isOfOtherStore, isOtherReceiver } from './receivers.ts';
+import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.ts';
+import { readRest, responseWith, REST_CLIENT, splitPipeline } from './rest.ts';
+import { globOf, listsStrings, streamOf } from './scans.ts';
+import { runOnServer, type Scripts } from './scripts.ts';
+import type { Command, Server } from './server.ts';
+import { hasNxOption, readSpelling } from './spellings.ts';
 
 /** Commands that wait for `exec()`. */
 interface Batch {

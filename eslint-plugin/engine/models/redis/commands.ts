@@ -1,5 +1,5 @@
 /** Executes commands on the server model. Replies are raw; `replies.ts` converts them for each client. */
-import { equal } from '../../interpreter/operators.js';
+import { equal } from '../../interpreter/operators.ts';
 import {
   concat,
   constant,
@@ -11,20 +11,20 @@ import {
   unknown,
   unwrapTemplate,
   type Value,
-} from '../../interpreter/values.js';
+} from '../../interpreter/values.ts';
 import {
   commandsOfKind,
   commandSpec,
   isModelledCommand,
   type ModelledCommand,
-} from '../../knowledge/commands.js';
-import { MS_PER_UNIT } from '../../knowledge/durations.js';
-import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
-import { raiseReplyError } from '../../lua/reply-error.js';
-import { patternOf } from './keys.js';
-import { readOptions, type CommandOptions } from './options.js';
-import { globOf, keysLike, listsStrings } from './scans.js';
-import type { Command, Effect, KeyState, Server, Ttl } from './server.js';
+} from '../../knowledge/commands.ts';
+import { MS_PER_UNIT } from '../../knowledge/durations.ts';
+import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.ts';
+import { raiseReplyError } from '../../lua/reply-error.ts';
+import { patternOf } from './keys.ts';
+import { readOptions, type CommandOptions } from './options.ts';
+import { globOf, keysLike, listsStrings } from './scans.ts';
+import type { Command, Effect, KeyState, Server, Ttl } from './server.ts';
 
 export interface CommandContext {
   readonly server: Server;

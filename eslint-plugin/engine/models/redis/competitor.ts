@@ -1,5 +1,5 @@
 /** Derives the values of request B, which runs the same code for the same resource. */
-import { concat, fresh, leavesOf, unknown, type Value } from '../../interpreter/values.js';
+import { concat, fresh, leavesOf, unknown, type Value } from '../../interpreter/values.ts';
 
 /**
  * A's value with B's own generated and caller-supplied parts. It always differs from A's: a fixed value is a separate

@@ -1,7 +1,7 @@
 /** Tells clients apart that see different keys. The server model itself has a single key space. */
-import { isUndefined, propertyIn, truth, type Value } from '../../interpreter/values.js';
-import { packageOf } from './begin.js';
-import type { Command } from './records.js';
+import { isUndefined, propertyIn, truth, type Value } from '../../interpreter/values.ts';
+import { packageOf } from './begin.ts';
+import type { Command } from './records.ts';
 
 /** The options that select a server, a database or a part of one. */
 const ADDRESS_OPTIONS = ['url', 'host', 'port', 'db', 'database', 'keyPrefix'];

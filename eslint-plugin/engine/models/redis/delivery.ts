@@ -1,11 +1,11 @@
 /** How the reply of a command reaches the program. */
-import { callValue } from '../../interpreter/calls.js';
-import { catchThrown } from '../../interpreter/flow.js';
-import { fulfilled, rejected } from '../../interpreter/promises.js';
-import type { ExternalCall } from '../../interpreter/run.js';
-import { NULL, UNDEFINED, type Value } from '../../interpreter/values.js';
-import { once } from '../../memoize.js';
-import { ancestorsOf, parameterNames, someNode, type Node } from '../../syntax.js';
+import { callValue } from '../../interpreter/calls.ts';
+import { catchThrown } from '../../interpreter/flow.ts';
+import { fulfilled, rejected } from '../../interpreter/promises.ts';
+import type { ExternalCall } from '../../interpreter/run.ts';
+import { NULL, UNDEFINED, type Value } from '../../interpreter/values.ts';
+import { once } from '../../memoize.ts';
+import { ancestorsOf, parameterNames, someNode, type Node } from '../../syntax.ts';
 
 /** Sends one command and returns its reply. */
 export type Send = () => Value;

@@ -1,13 +1,13 @@
 /** Models a lock in one field of a hash as a key of its own: HSETNX is a SETNX on that key, HSETEX an MSETEX, and HDEL a DEL. */
-import { hasIdentifierLike } from '../../interpreter/facts.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { concat, constant, type Value } from '../../interpreter/values.js';
-import { FIELD_COMMANDS } from '../../knowledge/command-aliases.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { parseOptions } from '../../knowledge/options.js';
-import { hasLockWord } from '../../knowledge/vocabulary.js';
-import { wordOf, type RawCommand } from './arguments.js';
-import { patternOf } from './keys.js';
+import { hasIdentifierLike } from '../../interpreter/facts.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { concat, constant, type Value } from '../../interpreter/values.ts';
+import { FIELD_COMMANDS } from '../../knowledge/command-aliases.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { parseOptions } from '../../knowledge/options.ts';
+import { hasLockWord } from '../../knowledge/vocabulary.ts';
+import { wordOf, type RawCommand } from './arguments.ts';
+import { patternOf } from './keys.ts';
 
 export interface KeyCommand extends RawCommand {
   /** The command on the field, if it is not the one named. */

@@ -1,6 +1,6 @@
 /** Models re-entrant locks in scripts: a hash whose field is the holder's token and whose value counts its acquires. */
-import { constant, type Value } from '../../interpreter/values.js';
-import { holdsValue, type CommandContext } from './commands.js';
+import { constant, type Value } from '../../interpreter/values.ts';
+import { holdsValue, type CommandContext } from './commands.ts';
 
 /**
  * @param name in upper case

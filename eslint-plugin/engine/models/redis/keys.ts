@@ -1,14 +1,14 @@
 /** Reads the identity and the pattern of a key from its value. */
-import { matchEitherWay } from '../../glob.js';
-import { createSpeller } from '../../interpreter/built-in/substrings.js';
+import { matchEitherWay } from '../../glob.ts';
+import { createSpeller } from '../../interpreter/built-in/substrings.ts';
 import {
   concat as joined,
   itemIndexOf,
   leavesOf,
   type Instance,
   type Value,
-} from '../../interpreter/values.js';
-import { memoizeByName, once } from '../../memoize.js';
+} from '../../interpreter/values.ts';
+import { memoizeByName, once } from '../../memoize.ts';
 
 /** Identifies a key by its structure, so that two calls of an unknown `lockKey(id)` name the same key. */
 export function symbolicKeyOf(value: Value, depth = 5): string {

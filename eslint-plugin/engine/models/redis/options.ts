@@ -1,10 +1,10 @@
 /** Reads what the options of a command ask of the server, and notices those that the model does not know. */
-import { NULL, type Value } from '../../interpreter/values.js';
-import { unitInName } from '../../knowledge/durations.js';
-import { comparisonOf, parseOptions, type Keyword } from '../../knowledge/options.js';
-import { isDurationName } from '../../knowledge/vocabulary.js';
-import { isAbsent, TTL_OF_UNKNOWN_UNIT, wordOf } from './arguments.js';
-import type { Ttl } from './records.js';
+import { NULL, type Value } from '../../interpreter/values.ts';
+import { unitInName } from '../../knowledge/durations.ts';
+import { comparisonOf, parseOptions, type Keyword } from '../../knowledge/options.ts';
+import { isDurationName } from '../../knowledge/vocabulary.ts';
+import { isAbsent, TTL_OF_UNKNOWN_UNIT, wordOf } from './arguments.ts';
+import type { Ttl } from './records.ts';
 
 export interface CommandOptions {
   /** NX and XX: only if the key is absent, or present. */

@@ -1,9 +1,9 @@
 /** Records what a script does with a key that its own request holds: what it compares, and that it failed to release it. */
-import { derivesFrom, type Value } from '../../interpreter/values.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { isOwnerName, isPartyName } from '../../knowledge/vocabulary.js';
-import { analyzeScript } from '../../lua/standalone/analyze.js';
-import type { Command, Effect, KeyState, Server } from './server.js';
+import { derivesFrom, type Value } from '../../interpreter/values.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import { isOwnerName, isPartyName } from '../../knowledge/vocabulary.ts';
+import { analyzeScript } from '../../lua/standalone/analyze.ts';
+import type { Command, Effect, KeyState, Server } from './server.ts';
 
 const listOwnReads = (server: Server, command: Command): (Effect & { keyState: KeyState })[] =>
   command.effects.flatMap(({ keyState, ...effect }) =>

@@ -1,9 +1,9 @@
 /** Recognises Redis client packages, and the project modules that create a shared client. */
-import { identifiersIn } from '../../interpreter/facts.js';
-import { isLibrary } from '../../knowledge/libraries.js';
-import { once } from '../../memoize.js';
-import { boundNames, declaratorsOf, unwrapExpression, type Node, type Program } from '../../syntax.js';
-import { isClientPackage } from '../../knowledge/clients.js';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { isLibrary } from '../../knowledge/libraries.ts';
+import { once } from '../../memoize.ts';
+import { boundNames, declaratorsOf, unwrapExpression, type Node, type Program } from '../../syntax.ts';
+import { isClientPackage } from '../../knowledge/clients.ts';
 
 /** Instances of lock libraries are shared in the same way as clients. */
 const isClientSource = (source: string): boolean => isClientPackage(source) || isLibrary(source);

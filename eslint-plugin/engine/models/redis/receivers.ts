@@ -1,10 +1,10 @@
 /** Heuristics that rule out receivers which share method names with a Redis client. */
-import type { Unknown, Value } from '../../interpreter/values.js';
-import { isOtherStore, suggestsOtherReceiver } from '../../knowledge/clients.js';
-import { isClientName } from '../../knowledge/vocabulary.js';
-import { receiverName, type Node } from '../../syntax.js';
-import { calleePath } from '../platform.js';
-import { packageOf } from './begin.js';
+import type { Unknown, Value } from '../../interpreter/values.ts';
+import { isOtherStore, suggestsOtherReceiver } from '../../knowledge/clients.ts';
+import { isClientName } from '../../knowledge/vocabulary.ts';
+import { receiverName, type Node } from '../../syntax.ts';
+import { calleePath } from '../platform.ts';
+import { packageOf } from './begin.ts';
 
 const NOT_A_KEY: ReadonlySet<Value['kind']> = new Set(['class', 'collection', 'function', 'object']);
 

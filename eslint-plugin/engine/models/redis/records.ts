@@ -1,9 +1,9 @@
 /** What the server model records of a run: its keys, its commands and their effects. */
-import type { Activation } from '../../interpreter/scope.js';
-import type { Request, Value } from '../../interpreter/values.js';
-import type { CommandKind } from '../../knowledge/commands.js';
-import type { ScriptError } from '../../lua/interpreter/errors.js';
-import type { Node } from '../../syntax.js';
+import type { Activation } from '../../interpreter/scope.ts';
+import type { Request, Value } from '../../interpreter/values.ts';
+import type { CommandKind } from '../../knowledge/commands.ts';
+import type { ScriptError } from '../../lua/interpreter/errors.ts';
+import type { Node } from '../../syntax.ts';
 
 /** A time to live, as it was given: `EX` in seconds, `PX` in milliseconds. */
 export interface Ttl {

@@ -1,6 +1,6 @@
 /** Converts raw replies to the form that each client returns. */
-import type { Run } from '../../interpreter/run.js';
-import { clientReply, listOf, NULL, type Primitive, type Value } from '../../interpreter/values.js';
+import type { Run } from '../../interpreter/run.ts';
+import { clientReply, listOf, NULL, type Primitive, type Value } from '../../interpreter/values.ts';
 import {
   dialectOf,
   hasBooleanFlags,
@@ -8,9 +8,9 @@ import {
   libraryOfPackage,
   returnsPromises,
   type ClientLibrary,
-} from '../../knowledge/clients.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import type { Command } from './server.js';
+} from '../../knowledge/clients.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
+import type { Command } from './server.ts';
 
 /** A client's package and major version; null if unknown. */
 export interface ClientVersion {

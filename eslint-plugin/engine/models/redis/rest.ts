@@ -1,7 +1,7 @@
 /** Models `fetch` calls to the Upstash REST API (https://upstash.com/docs/redis/features/restapi). */
-import { splitText } from '../../interpreter/built-in/substrings.js';
-import { fulfilled } from '../../interpreter/promises.js';
-import type { ExternalCall } from '../../interpreter/run.js';
+import { splitText } from '../../interpreter/built-in/substrings.ts';
+import { fulfilled } from '../../interpreter/promises.ts';
+import type { ExternalCall } from '../../interpreter/run.ts';
 import {
   concat,
   constant,
@@ -12,7 +12,7 @@ import {
   TRUE,
   unknown,
   type Value,
-} from '../../interpreter/values.js';
+} from '../../interpreter/values.ts';
 
 /** The client whose reply format the API has. */
 export const REST_CLIENT = unknown('redis over HTTP', 'import', { module: '@upstash/redis' });

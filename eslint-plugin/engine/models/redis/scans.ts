@@ -1,8 +1,8 @@
 /** Models what KEYS and SCAN list, and the stream that ioredis's `scanStream` returns. */
-import { fillText } from '../../interpreter/built-in/substrings.js';
-import { callValue } from '../../interpreter/calls.js';
-import { ASYNC_ITERATOR, ITERATOR } from '../../interpreter/keys.js';
-import { fulfilled } from '../../interpreter/promises.js';
+import { fillText } from '../../interpreter/built-in/substrings.ts';
+import { callValue } from '../../interpreter/calls.ts';
+import { ASYNC_ITERATOR, ITERATOR } from '../../interpreter/keys.ts';
+import { fulfilled } from '../../interpreter/promises.ts';
 import {
   concat,
   constant,
@@ -12,10 +12,10 @@ import {
   UNDEFINED,
   unknown,
   type Value,
-} from '../../interpreter/values.js';
-import { wordOf } from './arguments.js';
-import type { CommandContext } from './commands.js';
-import { isListedByGlob } from './keys.js';
+} from '../../interpreter/values.ts';
+import { wordOf } from './arguments.ts';
+import type { CommandContext } from './commands.ts';
+import { isListedByGlob } from './keys.ts';
 
 /** A stream with one batch of keys, which `for await`, `toArray` or a `data` listener reads. */
 export function streamOf(keys: Value): Value {

@@ -1,10 +1,10 @@
 /** Models reading a Lua script from the project's own files. */
-import { identifiersIn } from '../../interpreter/facts.js';
-import { fulfilled } from '../../interpreter/promises.js';
-import type { ExternalCall } from '../../interpreter/run.js';
-import { constant, leavesOf, type Value } from '../../interpreter/values.js';
-import { defineScan } from '../../scans.js';
-import { literalTextOf, someNode, type Node } from '../../syntax.js';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { fulfilled } from '../../interpreter/promises.ts';
+import type { ExternalCall } from '../../interpreter/run.ts';
+import { constant, leavesOf, type Value } from '../../interpreter/values.ts';
+import { defineScan } from '../../scans.ts';
+import { literalTextOf, someNode, type Node } from '../../syntax.ts';
 
 const READERS = ['readFile', 'readFileSync'];
 

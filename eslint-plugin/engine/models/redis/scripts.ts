@@ -1,7 +1,7 @@
 /** Finds the text of Lua scripts and runs them on the server model. */
-import type { SourceFile } from '../../interpreter/files.js';
-import { Module } from '../../interpreter/module.js';
-import type { Activation, Scope } from '../../interpreter/scope.js';
+import type { SourceFile } from '../../interpreter/files.ts';
+import { Module } from '../../interpreter/module.ts';
+import type { Activation, Scope } from '../../interpreter/scope.ts';
 import {
   constant,
   isListItem,
@@ -9,9 +9,9 @@ import {
   unknown,
   type Unknown,
   type Value,
-} from '../../interpreter/values.js';
-import { canonicalName } from '../../knowledge/command-aliases.js';
-import { commandSpec } from '../../knowledge/commands.js';
+} from '../../interpreter/values.ts';
+import { canonicalName } from '../../knowledge/command-aliases.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
 import {
   hasLockWord,
   isAcquireName,
@@ -19,17 +19,17 @@ import {
   isOwnerName,
   isReleaseName,
   isRenewName,
-} from '../../knowledge/vocabulary.js';
-import { runScript } from '../../lua/run.js';
-import { lastName, type Node, type Program } from '../../syntax.js';
-import type { ScriptCall } from './arguments.js';
-import { packageOf } from './begin.js';
-import { executeCommand } from './commands.js';
-import type { FieldLocks } from './field-lock.js';
-import { executeHashLockCommand } from './hash-lock.js';
-import { noteFailedRelease, noteOwnerCheck } from './owner-checks.js';
-import { importsClient } from './packages.js';
-import type { Command, Server } from './server.js';
+} from '../../knowledge/vocabulary.ts';
+import { runScript } from '../../lua/run.ts';
+import { lastName, type Node, type Program } from '../../syntax.ts';
+import type { ScriptCall } from './arguments.ts';
+import { packageOf } from './begin.ts';
+import { executeCommand } from './commands.ts';
+import type { FieldLocks } from './field-lock.ts';
+import { executeHashLockCommand } from './hash-lock.ts';
+import { noteFailedRelease, noteOwnerCheck } from './owner-checks.ts';
+import { importsClient } from './packages.ts';
+import type { Command, Server } from './server.ts';
 
 export interface NamedScript {
   readonly text: Value;

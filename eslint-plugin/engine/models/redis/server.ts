@@ -1,10 +1,10 @@
 /** The server model. It tracks which request holds each key, records effects, and injects request B as the plan says. */
-import { isListItem, unknown, type Value } from '../../interpreter/values.js';
-import { competitorToken, competitorValue } from './competitor.js';
-import { isPartOf, modelMayMatch, patternOf, symbolicKeyOf } from './keys.js';
-import type { Command, Effect, EffectKind, KeyState, Ttl } from './records.js';
+import { isListItem, unknown, type Value } from '../../interpreter/values.ts';
+import { competitorToken, competitorValue } from './competitor.ts';
+import { isPartOf, modelMayMatch, patternOf, symbolicKeyOf } from './keys.ts';
+import type { Command, Effect, EffectKind, KeyState, Ttl } from './records.ts';
 
-export type * from './records.js';
+export type * from './records.ts';
 
 /** The point at which B acquires the lock. */
 export interface Interleaving {

@@ -4,8 +4,8 @@
  *     delEx(key, { condition: 'IFEQ', matchValue: token })      DELEX key IFEQ token
  *     hSetEx(hash, { [field]: token }, { mode: 'FNX' })         HSETEX hash FNX FIELDS 1 field token
  */
-import { isUnknownKey, keyOfName } from '../../interpreter/keys.js';
-import { constant, propertyIn, unknown, type Value } from '../../interpreter/values.js';
+import { isUnknownKey, keyOfName } from '../../interpreter/keys.ts';
+import { constant, propertyIn, unknown, type Value } from '../../interpreter/values.ts';
 import {
   hasMethod,
   isClientPackage,
@@ -16,11 +16,11 @@ import {
   UPSTASH_HSETEX,
   type OptionProperties,
   type Spelling,
-} from '../../knowledge/clients.js';
-import { commandSpec, TTL_OPTIONS } from '../../knowledge/commands.js';
-import { comparisonOf } from '../../knowledge/options.js';
-import { isAbsent, isCount, isOff, TTL_OF_UNKNOWN_UNIT, wordOf } from './arguments.js';
-import type { ClientVersion } from './replies.js';
+} from '../../knowledge/clients.ts';
+import { commandSpec, TTL_OPTIONS } from '../../knowledge/commands.ts';
+import { comparisonOf } from '../../knowledge/options.ts';
+import { isAbsent, isCount, isOff, TTL_OF_UNKNOWN_UNIT, wordOf } from './arguments.ts';
+import type { ClientVersion } from './replies.ts';
 
 type Instance = Extract<Value, { kind: 'object' }>;
 

@@ -1,8 +1,8 @@
 /** Recognises a release that no failure can skip, so that no failure has to be replayed. */
-import { siteIn, type Section } from '../../checkers/section/section.js';
-import { callsBelow } from '../../explore/call-stack.js';
-import { identifiersIn, writtenIn } from '../../interpreter/facts.js';
-import { contains, type Node, type TSESTree } from '../../syntax.js';
+import { siteIn, type Section } from '../../checkers/section/section.ts';
+import { callsBelow } from '../../explore/call-stack.ts';
+import { identifiersIn, writtenIn } from '../../interpreter/facts.ts';
+import { contains, type Node, type TSESTree } from '../../syntax.ts';
 
 /**
  * True if a place in the lock's owner lies in a `try` whose `finally` starts with the release, and that release reads nothing which

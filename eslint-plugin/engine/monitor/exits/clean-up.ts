@@ -6,15 +6,15 @@
  *       await release();
  *     }
  */
-import { listFallibleCalls } from '../../checkers/section/failing-work.js';
-import type { Section } from '../../checkers/section/section.js';
-import { locateEvent, sitesBelow } from '../../explore/call-stack.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, type Value } from '../../interpreter/values.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { listUses, triesToRelease } from '../../lock/uses.js';
-import { ancestorsInFunction, contains, isFinallyBlock, unwrapExpression, type Node } from '../../syntax.js';
-import { isAlwaysReleasedAfter } from './certain-release.js';
+import { listFallibleCalls } from '../../checkers/section/failing-work.ts';
+import type { Section } from '../../checkers/section/section.ts';
+import { locateEvent, sitesBelow } from '../../explore/call-stack.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { derivesFrom, type Value } from '../../interpreter/values.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { listUses, triesToRelease } from '../../lock/uses.ts';
+import { ancestorsInFunction, contains, isFinallyBlock, unwrapExpression, type Node } from '../../syntax.ts';
+import { isAlwaysReleasedAfter } from './certain-release.ts';
 
 export interface CleanUp {
   readonly call: TraceEvent;

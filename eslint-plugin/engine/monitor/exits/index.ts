@@ -1,45 +1,45 @@
 /** Every exit releases it: whichever way a request takes out of its section, the key is gone or other code can release it. */
-import { carriesLock, isKeptInProcess, isOwnershipPassedOn } from '../../checkers/exits/handover.js';
+import { carriesLock, isKeptInProcess, isOwnershipPassedOn } from '../../checkers/exits/handover.ts';
 import {
   describeEarlyExit,
   describeFailure,
   describeKeptOnSuccess,
   findOtherExit,
-} from '../../checkers/exits/lock-leak.js';
-import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
-import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
-import { siteIn, type Section } from '../../checkers/section/section.js';
-import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { hasSameCalls, locateEvent, runsAtExit } from '../../explore/call-stack.js';
-import { actsOn, initialValue } from '../../explore/commands.js';
-import { catchAround } from '../../explore/failures.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { localSite } from '../../explore/sites.js';
-import { isSettled } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { isReleaseName } from '../../knowledge/vocabulary.js';
-import { runContended } from '../../lock/contended-run.js';
-import { deletesRelayedKey, describeCourse } from '../../lock/course.js';
-import { keyOnPath } from '../../lock/key-on-path.js';
-import { isGivenAway, listRandomParts } from '../../lock/stored-value.js';
-import { tracesWithKey } from '../../lock/trace-index.js';
-import { commandsWith, hasEffect, listKeyUses, recordsResult } from '../../lock/uses.js';
-import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import type { KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.js';
-import type { Invariant, Outcome, Request } from '../invariant.js';
-import { findFailedRelease, findMismatch } from '../releases.js';
-import { isAlwaysReleasedAfter } from './certain-release.js';
-import { listCleanUps } from './clean-up.js';
+} from '../../checkers/exits/lock-leak.ts';
+import { isAcquiredInside } from '../../checkers/protection/nested-acquire.ts';
+import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.ts';
+import { siteIn, type Section } from '../../checkers/section/section.ts';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.ts';
+import { hasSameCalls, locateEvent, runsAtExit } from '../../explore/call-stack.ts';
+import { actsOn, initialValue } from '../../explore/commands.ts';
+import { catchAround } from '../../explore/failures.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { localSite } from '../../explore/sites.ts';
+import { isSettled } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import { isReleaseName } from '../../knowledge/vocabulary.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import { deletesRelayedKey, describeCourse } from '../../lock/course.ts';
+import { keyOnPath } from '../../lock/key-on-path.ts';
+import { isGivenAway, listRandomParts } from '../../lock/stored-value.ts';
+import { tracesWithKey } from '../../lock/trace-index.ts';
+import { commandsWith, hasEffect, listKeyUses, recordsResult } from '../../lock/uses.ts';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.ts';
+import type { Invariant, Outcome, Request } from '../invariant.ts';
+import { findFailedRelease, findMismatch } from '../releases.ts';
+import { isAlwaysReleasedAfter } from './certain-release.ts';
+import { listCleanUps } from './clean-up.ts';
 import {
   assumesEmptyId,
   contradictsAcquire,
   explainKeptKey,
   explainKeptKeyAfterFailure,
-} from './kept-keys.js';
-import { localSiteOf, runExits, type ExitRun } from './run-exits.js';
-import { describeAbandonedLock, isRenewedDuringWork } from './unreleased.js';
+} from './kept-keys.ts';
+import { localSiteOf, runExits, type ExitRun } from './run-exits.ts';
+import { describeAbandonedLock, isRenewedDuringWork } from './unreleased.ts';
 
 export const everyExitReleases: Invariant = (request) => {
   const { main, paths, distinctSections, neighbours } = request;

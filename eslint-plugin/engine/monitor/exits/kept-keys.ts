@@ -1,14 +1,14 @@
 /** Tells a run that leaks its key from one that keeps it for a reason, and from one that cannot happen. */
-import { takesRefusedSide } from '../../checkers/guesses/opaque-tests.js';
-import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
-import type { Section } from '../../checkers/section/section.js';
-import { callsBelow } from '../../explore/call-stack.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { settledResult } from '../../explore/reply-flow.js';
-import { localSite } from '../../explore/sites.js';
-import { isFlippedIn, isSettled, listTestsOf } from '../../explore/trace-queries.js';
-import type { Trace } from '../../explore/trace.js';
-import { withoutConversions } from '../../interpreter/operators.js';
+import { takesRefusedSide } from '../../checkers/guesses/opaque-tests.ts';
+import { isOwnershipPassedOn } from '../../checkers/exits/handover.ts';
+import type { Section } from '../../checkers/section/section.ts';
+import { callsBelow } from '../../explore/call-stack.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { settledResult } from '../../explore/reply-flow.ts';
+import { localSite } from '../../explore/sites.ts';
+import { isFlippedIn, isSettled, listTestsOf } from '../../explore/trace-queries.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { withoutConversions } from '../../interpreter/operators.ts';
 import {
   concat,
   derivesFrom,
@@ -17,16 +17,16 @@ import {
   leavesOf,
   truth,
   type Value,
-} from '../../interpreter/values.js';
-import type { AssumptionName } from '../../knowledge/basis.js';
-import { runContended } from '../../lock/contended-run.js';
-import { listHandovers } from '../../lock/handovers.js';
-import { containsFreshRandom, isMadeOfInputs, listVariableParts } from '../../lock/stored-value.js';
-import { commandsWith } from '../../lock/uses.js';
-import { workUnder } from '../../lock/work.js';
-import { someInput } from '../../models/databases/queries.js';
-import type { Effect, KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, contains, type Node } from '../../syntax.js';
+} from '../../interpreter/values.ts';
+import type { AssumptionName } from '../../knowledge/basis.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import { listHandovers } from '../../lock/handovers.ts';
+import { containsFreshRandom, isMadeOfInputs, listVariableParts } from '../../lock/stored-value.ts';
+import { commandsWith } from '../../lock/uses.ts';
+import { workUnder } from '../../lock/work.ts';
+import { someInput } from '../../models/databases/queries.ts';
+import type { Effect, KeyState } from '../../models/redis/server.ts';
+import { ancestorsOf, contains, type Node } from '../../syntax.ts';
 
 /** True if a flipped branch makes the holder behave as a refused request, or as one without a token. */
 export const contradictsAcquire = (trace: Trace, held: KeyState, section: Section): boolean =>

@@ -1,7 +1,7 @@
 /** Reads from the syntax by which statements a request can leave a critical section before its release. */
-import type { Section } from '../../checkers/section/section.js';
-import { callsBelow, callStack, siteWithin } from '../../explore/call-stack.js';
-import { once } from '../../memoize.js';
+import type { Section } from '../../checkers/section/section.ts';
+import { callsBelow, callStack, siteWithin } from '../../explore/call-stack.ts';
+import { once } from '../../memoize.ts';
 import {
   alwaysExits,
   childrenOf,
@@ -13,7 +13,7 @@ import {
   type FunctionNode,
   type Node,
   type TSESTree,
-} from '../../syntax.js';
+} from '../../syntax.ts';
 
 /** A function whose own statements run between the acquire and the release, with its call that leads to the release. */
 export interface Stretch {

@@ -1,14 +1,14 @@
 /** Collects a run for each way in which a request can leave a critical section without passing its release. */
-import type { Section } from '../../checkers/section/section.js';
-import { execute } from '../../explore/execute.js';
-import { flipBranch } from '../../explore/plan.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import { derivesFrom } from '../../interpreter/values.js';
-import { listVariableParts } from '../../lock/stored-value.js';
-import { ancestorsInFunction, contains, type Node } from '../../syntax.js';
-import { listOpenExits, listStretches, type Stretch } from './open-exits.js';
-import { steerToExit } from './steer-to-exit.js';
+import type { Section } from '../../checkers/section/section.ts';
+import { execute } from '../../explore/execute.ts';
+import { flipBranch } from '../../explore/plan.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { derivesFrom } from '../../interpreter/values.ts';
+import { listVariableParts } from '../../lock/stored-value.ts';
+import { ancestorsInFunction, contains, type Node } from '../../syntax.ts';
+import { listOpenExits, listStretches, type Stretch } from './open-exits.ts';
+import { steerToExit } from './steer-to-exit.ts';
 
 export interface ExitRun {
   /** Null if no run could be steered to the exit. */

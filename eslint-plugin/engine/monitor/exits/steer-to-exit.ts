@@ -1,13 +1,13 @@
 /** Finds a run in which a request takes a given exit while it holds the lock. */
-import type { Section } from '../../checkers/section/section.js';
-import { execute } from '../../explore/execute.js';
-import { lastCallCaughtBy } from '../../explore/failures.js';
-import { flipBranch, type Plan } from '../../explore/plan.js';
-import type { Trace } from '../../explore/trace.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import type { Branch } from '../../interpreter/run.js';
-import { runContended } from '../../lock/contended-run.js';
-import type { Command } from '../../models/redis/server.js';
+import type { Section } from '../../checkers/section/section.ts';
+import { execute } from '../../explore/execute.ts';
+import { lastCallCaughtBy } from '../../explore/failures.ts';
+import { flipBranch, type Plan } from '../../explore/plan.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import type { Branch } from '../../interpreter/run.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import type { Command } from '../../models/redis/server.ts';
 import {
   ancestorsInFunction,
   ancestorsOf,
@@ -15,8 +15,8 @@ import {
   functionAround,
   listFinalizedTries,
   type Node,
-} from '../../syntax.js';
-import { isProtectedBy, type Stretch } from './open-exits.js';
+} from '../../syntax.ts';
+import { isProtectedBy, type Stretch } from './open-exits.ts';
 
 const MAX_RUNS = 6;
 

@@ -1,23 +1,23 @@
 /** Tells a lock that is meant to expire from one whose release is missing. */
-import { isHeartbeat } from '../../classify/behaviour.js';
-import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import type { Report } from '../../checkers/context.js';
-import { carriesLock } from '../../checkers/exits/handover.js';
-import { findMisdirectedRelease } from '../../checkers/releases/other-key.js';
-import { describeOrder, siteIn, type Section } from '../../checkers/section/section.js';
-import { callStack, commonCall, locateEvent } from '../../explore/call-stack.js';
-import { listUnreached } from '../../explore/path.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { isSettled } from '../../explore/trace-queries.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import type { Value } from '../../interpreter/values.js';
-import { compareKeys, readKey } from '../../lock/key.js';
-import { runContended } from '../../lock/contended-run.js';
-import { listAcquisitions, mutationsOf } from '../../lock/key-on-path.js';
-import { hasEffect, listUses, triesToRelease } from '../../lock/uses.js';
-import { workUnder } from '../../lock/work.js';
-import type { KeyState } from '../../models/redis/server.js';
-import { findFailedRelease } from '../releases.js';
+import { isHeartbeat } from '../../classify/behaviour.ts';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.ts';
+import type { Report } from '../../checkers/context.ts';
+import { carriesLock } from '../../checkers/exits/handover.ts';
+import { findMisdirectedRelease } from '../../checkers/releases/other-key.ts';
+import { describeOrder, siteIn, type Section } from '../../checkers/section/section.ts';
+import { callStack, commonCall, locateEvent } from '../../explore/call-stack.ts';
+import { listUnreached } from '../../explore/path.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { isSettled } from '../../explore/trace-queries.ts';
+import type { TraceEvent } from '../../interpreter/run.ts';
+import type { Value } from '../../interpreter/values.ts';
+import { compareKeys, readKey } from '../../lock/key.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import { listAcquisitions, mutationsOf } from '../../lock/key-on-path.ts';
+import { hasEffect, listUses, triesToRelease } from '../../lock/uses.ts';
+import { workUnder } from '../../lock/work.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import { findFailedRelease } from '../releases.ts';
 
 /** True if the holder keeps the key alive while it works: by a timer, or between two steps. A cool-down is set once. */
 export function isRenewedDuringWork(path: Section): boolean {

@@ -1,19 +1,19 @@
 /** Runs the process of a candidate, once as the leader and once as a follower. */
-import type { Section } from '../../checkers/section/section.js';
-import { callStack } from '../../explore/call-stack.js';
-import { listAccessors, type Subject } from '../../explore/callers.js';
-import { initialValue, meetsKey } from '../../explore/commands.js';
-import { execute } from '../../explore/execute.js';
-import type { Plan, Process } from '../../explore/plan.js';
-import type { Trace } from '../../explore/trace.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import { derivesFrom, type Value } from '../../interpreter/values.js';
-import { contentionPoint } from '../../lock/contended-run.js';
-import { isExternal, listWork, type Work } from '../../lock/work.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import { contains, type Node } from '../../syntax.js';
-import { isAmong } from './changes.js';
-import { listGates, listOwnParts, widenParts, type Part } from './parts.js';
+import type { Section } from '../../checkers/section/section.ts';
+import { callStack } from '../../explore/call-stack.ts';
+import { listAccessors, type Subject } from '../../explore/callers.ts';
+import { initialValue, meetsKey } from '../../explore/commands.ts';
+import { execute } from '../../explore/execute.ts';
+import type { Plan, Process } from '../../explore/plan.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { identifiersIn } from '../../interpreter/facts.ts';
+import { derivesFrom, type Value } from '../../interpreter/values.ts';
+import { contentionPoint } from '../../lock/contended-run.ts';
+import { isExternal, listWork, type Work } from '../../lock/work.ts';
+import type { Command, KeyState } from '../../models/redis/server.ts';
+import { contains, type Node } from '../../syntax.ts';
+import { isAmong } from './changes.ts';
+import { listGates, listOwnParts, widenParts, type Part } from './parts.ts';
 
 export interface Candidate {
   readonly parts: readonly Part[];

@@ -1,10 +1,10 @@
 /** Tells the work that changes something from that which only reads, waits or answers. */
-import { isWritingQuery } from '../../checkers/section/traced-work.js';
-import type { Trace } from '../../explore/trace.js';
-import { isResponseName } from '../../knowledge/writes.js';
-import type { Work } from '../../lock/work.js';
-import { queriesOf, type Query } from '../../models/databases/queries.js';
-import { receiverName } from '../../syntax.js';
+import { isWritingQuery } from '../../checkers/section/traced-work.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isResponseName } from '../../knowledge/writes.ts';
+import type { Work } from '../../lock/work.ts';
+import { queriesOf, type Query } from '../../models/databases/queries.ts';
+import { receiverName } from '../../syntax.ts';
 
 export const queryOf = ({ start }: Work, { run }: Trace): Query | undefined =>
   queriesOf(run).find(({ index }) => index === start);

@@ -1,18 +1,18 @@
 /** Finds the release by which an owner means to give a key up, if it leaves that key in place. */
-import { explainFailure } from '../../checkers/releases/idle-release.js';
-import type { Section } from '../../checkers/section/section.js';
-import { findIdleScript, guessesKey, isBlankKey, type LaterRequest } from '../../classify/later-requests.js';
-import { comparesToken } from '../../explore/commands.js';
-import { localSite } from '../../explore/sites.js';
-import { isArgument } from '../../interpreter/approximations.js';
-import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
-import { isSameKey } from '../../lock/key.js';
-import { hasEffect, triesToRelease } from '../../lock/uses.js';
-import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
-import type { Violation } from '../invariant.js';
-import type { Ending } from './hold-work.js';
+import { explainFailure } from '../../checkers/releases/idle-release.ts';
+import type { Section } from '../../checkers/section/section.ts';
+import { findIdleScript, guessesKey, isBlankKey, type LaterRequest } from '../../classify/later-requests.ts';
+import { comparesToken } from '../../explore/commands.ts';
+import { localSite } from '../../explore/sites.ts';
+import { isArgument } from '../../interpreter/approximations.ts';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.ts';
+import { isSameKey } from '../../lock/key.ts';
+import { hasEffect, triesToRelease } from '../../lock/uses.ts';
+import { isSpecificPattern, patternOf } from '../../models/redis/keys.ts';
+import type { Command } from '../../models/redis/server.ts';
+import type { Node } from '../../syntax.ts';
+import type { Violation } from '../invariant.ts';
+import type { Ending } from './hold-work.ts';
 
 /** True if the request has removed the key. The run lets any value pass for the unknown token, even a missing one. */
 export const isReleased = ({ uses }: LaterRequest): boolean =>

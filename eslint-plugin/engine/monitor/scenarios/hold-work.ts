@@ -1,34 +1,34 @@
 /** Judges the work of a hold's later request, by comparing its run as the owner with the one in which B has taken the key. */
-import { timeToLive } from '../../checkers/ends/time-to-live.js';
-import type { Section } from '../../checkers/section/section.js';
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import type { LaterRequest } from '../../classify/later-requests.js';
+import { timeToLive } from '../../checkers/ends/time-to-live.ts';
+import type { Section } from '../../checkers/section/section.ts';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import type { LaterRequest } from '../../classify/later-requests.ts';
 import {
   callStack,
   commonCall,
   enclosingHandler,
   entryCallOf,
   type Located,
-} from '../../explore/call-stack.js';
-import { creationKind, readsKey } from '../../explore/commands.js';
-import { dependsOnReply } from '../../explore/control-dependence.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
-import type { AssumptionName } from '../../knowledge/basis.js';
-import { isCompletionName, isValidationName } from '../../knowledge/vocabulary.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import { idOfVariables } from '../../lock/stored-value.js';
-import { listKeyUses, triesToRelease } from '../../lock/uses.js';
-import { isInHelper, listWork, type Work } from '../../lock/work.js';
-import { methodOf, queriesOf, someInput, type Query } from '../../models/databases/queries.js';
-import { isConditionalWrite } from '../../models/databases/updates.js';
-import type { Command } from '../../models/redis/server.js';
-import { contains, isInFinally, type Node } from '../../syntax.js';
-import type { Outcome, Violation } from '../invariant.js';
-import { isAmong, isChange, queryOf } from './changes.js';
-import { findPurpose } from './purpose.js';
+} from '../../explore/call-stack.ts';
+import { creationKind, readsKey } from '../../explore/commands.ts';
+import { dependsOnReply } from '../../explore/control-dependence.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.ts';
+import type { AssumptionName } from '../../knowledge/basis.ts';
+import { isCompletionName, isValidationName } from '../../knowledge/vocabulary.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import { idOfVariables } from '../../lock/stored-value.ts';
+import { listKeyUses, triesToRelease } from '../../lock/uses.ts';
+import { isInHelper, listWork, type Work } from '../../lock/work.ts';
+import { methodOf, queriesOf, someInput, type Query } from '../../models/databases/queries.ts';
+import { isConditionalWrite } from '../../models/databases/updates.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { contains, isInFinally, type Node } from '../../syntax.ts';
+import type { Outcome, Violation } from '../invariant.ts';
+import { isAmong, isChange, queryOf } from './changes.ts';
+import { findPurpose } from './purpose.ts';
 
 export interface Ending extends LaterRequest {
   /** The command that is meant as its release. */

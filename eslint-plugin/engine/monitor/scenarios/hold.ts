@@ -1,19 +1,19 @@
 /** The scenarios of a hold: what each later request does while the key is its owner's, and after B has taken it. */
-import type { Section } from '../../checkers/section/section.js';
-import { listLaterRequests, runAsOwner, type LaterRequest } from '../../classify/later-requests.js';
-import { findCallers, subjectOf, type Caller, type Subject } from '../../explore/callers.js';
-import { comparesToken } from '../../explore/commands.js';
-import { execute } from '../../explore/execute.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import { isSpecificPattern } from '../../models/redis/keys.js';
-import { contains, type Node } from '../../syntax.js';
-import type { Outcome } from '../invariant.js';
-import { judgeSuccessor } from '../spares-successor.js';
-import { describeFailedRelease, findAttempt, isReleased } from './failed-release.js';
-import { judgeWork, type Ending } from './hold-work.js';
-import { listStrayReleases, offersConstant, offersFieldAsRecord, offersOtherValue } from './offered-owner.js';
+import type { Section } from '../../checkers/section/section.ts';
+import { listLaterRequests, runAsOwner, type LaterRequest } from '../../classify/later-requests.ts';
+import { findCallers, subjectOf, type Caller, type Subject } from '../../explore/callers.ts';
+import { comparesToken } from '../../explore/commands.ts';
+import { execute } from '../../explore/execute.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { isSpecificPattern } from '../../models/redis/keys.ts';
+import { contains, type Node } from '../../syntax.ts';
+import type { Outcome } from '../invariant.ts';
+import { judgeSuccessor } from '../spares-successor.ts';
+import { describeFailedRelease, findAttempt, isReleased } from './failed-release.ts';
+import { judgeWork, type Ending } from './hold-work.ts';
+import { listStrayReleases, offersConstant, offersFieldAsRecord, offersOtherValue } from './offered-owner.ts';
 
 export interface Hold {
   readonly path: Section;

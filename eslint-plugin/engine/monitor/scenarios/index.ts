@@ -1,12 +1,12 @@
 /** A hold and a leadership outlive the request that acquires them, so the monitor plays the rest of their life. */
-import type { Section } from '../../checkers/section/section.js';
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { runContended } from '../../lock/contended-run.js';
-import type { Outcome } from '../invariant.js';
-import { stageLeadership, type Leadership } from './candidate.js';
-import { lateOwnerStaysOut, ownerEndsHold, stageHold, type Hold } from './hold.js';
-import { deposedLeaderStops, followerStaysOut } from './leadership.js';
-import { resignationFreesKey } from './resignation.js';
+import type { Section } from '../../checkers/section/section.ts';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { runContended } from '../../lock/contended-run.ts';
+import type { Outcome } from '../invariant.ts';
+import { stageLeadership, type Leadership } from './candidate.ts';
+import { lateOwnerStaysOut, ownerEndsHold, stageHold, type Hold } from './hold.ts';
+import { deposedLeaderStops, followerStaysOut } from './leadership.ts';
+import { resignationFreesKey } from './resignation.ts';
 
 /** Each scenario gets the code that takes part, which is found once for all scenarios of a lock. */
 type Scenarios<Stage> = Readonly<Record<string, (stage: Stage) => Outcome[]>>;

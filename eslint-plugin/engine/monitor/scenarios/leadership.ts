@@ -1,18 +1,18 @@
 /** Two scenarios of a leadership: a process that is refused the key, and a leader that loses it. */
-import { callStack, commonCall } from '../../explore/call-stack.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { fingerprint, isCallResult, leavesOf, type Value } from '../../interpreter/values.js';
-import { isElectionName } from '../../knowledge/concurrency.js';
-import { hasLockWord } from '../../knowledge/vocabulary.js';
-import { eventIds } from '../../lock/contended-run.js';
-import { promiseUseOf } from '../../lock/promise-use.js';
-import type { Work } from '../../lock/work.js';
-import { someInput } from '../../models/databases/queries.js';
-import type { Outcome } from '../invariant.js';
-import { judgeSuccessor } from '../spares-successor.js';
+import { callStack, commonCall } from '../../explore/call-stack.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { localSite } from '../../explore/sites.ts';
+import type { Trace } from '../../explore/trace.ts';
+import type { Activation } from '../../interpreter/scope.ts';
+import { fingerprint, isCallResult, leavesOf, type Value } from '../../interpreter/values.ts';
+import { isElectionName } from '../../knowledge/concurrency.ts';
+import { hasLockWord } from '../../knowledge/vocabulary.ts';
+import { eventIds } from '../../lock/contended-run.ts';
+import { promiseUseOf } from '../../lock/promise-use.ts';
+import type { Work } from '../../lock/work.ts';
+import { someInput } from '../../models/databases/queries.ts';
+import type { Outcome } from '../invariant.ts';
+import { judgeSuccessor } from '../spares-successor.ts';
 import {
   listAllWork,
   listOnKey,
@@ -22,8 +22,8 @@ import {
   tickOf,
   type Candidate,
   type Leadership,
-} from './candidate.js';
-import { isAmong, isChange, queryOf } from './changes.js';
+} from './candidate.ts';
+import { isAmong, isChange, queryOf } from './changes.ts';
 
 /** A process is refused, and its timers fire. It does none of the leader's work. */
 export function followerStaysOut({ path, whole }: Leadership): Outcome[] {

@@ -2,20 +2,20 @@
  * A later request runs with a key whose value is unknown, so whatever it offers passes for the owner. These tests compare its operands
  * with what the acquiring request has really stored, and has told its client.
  */
-import type { Section } from '../../checkers/section/section.js';
-import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isCalledByOther } from '../../classify/later-requests.js';
-import { entryCallOf } from '../../explore/call-stack.js';
-import { comparesToken, failsToDelete, initialValue } from '../../explore/commands.js';
-import { isArgument } from '../../interpreter/approximations.js';
-import { isSameText } from '../../interpreter/spelling.js';
-import { derivesFrom, hasFresh, leavesOf, unwrapTemplate, type Value } from '../../interpreter/values.js';
-import { areReadAlike, readKey } from '../../lock/key.js';
-import { isRecord, leavesRequest } from '../../lock/stored-value.js';
-import { dependsOnInput, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
-import { childrenOf, type Node } from '../../syntax.js';
-import type { Ending } from './hold-work.js';
+import type { Section } from '../../checkers/section/section.ts';
+import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { isCalledByOther } from '../../classify/later-requests.ts';
+import { entryCallOf } from '../../explore/call-stack.ts';
+import { comparesToken, failsToDelete, initialValue } from '../../explore/commands.ts';
+import { isArgument } from '../../interpreter/approximations.ts';
+import { isSameText } from '../../interpreter/spelling.ts';
+import { derivesFrom, hasFresh, leavesOf, unwrapTemplate, type Value } from '../../interpreter/values.ts';
+import { areReadAlike, readKey } from '../../lock/key.ts';
+import { isRecord, leavesRequest } from '../../lock/stored-value.ts';
+import { dependsOnInput, patternOf, symbolicKeyOf } from '../../models/redis/keys.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { childrenOf, type Node } from '../../syntax.ts';
+import type { Ending } from './hold-work.ts';
 
 /** The values that a release compares with the whole stored text, and not with a field of it. */
 const listOffers = ({ ownerChecks }: Command): Value[] =>

@@ -1,7 +1,7 @@
 /** Finds the code that makes up the process of a candidate: what starts its campaign, and what asks whether it leads. */
-import type { Section } from '../../checkers/section/section.js';
-import { isCalledByOther, listLaterRequests, type LaterRequest } from '../../classify/later-requests.js';
-import { callStack, entryCallOf } from '../../explore/call-stack.js';
+import type { Section } from '../../checkers/section/section.ts';
+import { isCalledByOther, listLaterRequests, type LaterRequest } from '../../classify/later-requests.ts';
+import { callStack, entryCallOf } from '../../explore/call-stack.ts';
 import {
   findCallers,
   findFunctions,
@@ -9,20 +9,20 @@ import {
   subjectOf,
   type Caller,
   type Subject,
-} from '../../explore/callers.js';
-import { execute } from '../../explore/execute.js';
-import type { Step } from '../../explore/plan.js';
-import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { isSameRequest, isSettled, stepIndexOf } from '../../explore/trace-queries.js';
-import type { AnalysisContext, Trace } from '../../explore/trace.js';
-import { identifiersIn, writtenIn } from '../../interpreter/facts.js';
-import type { SourceFile } from '../../interpreter/files.js';
-import { isReleaseName, isStopName } from '../../knowledge/vocabulary.js';
-import { isSameKey } from '../../lock/key.js';
-import { hasEffect, listKeyUses } from '../../lock/uses.js';
-import type { KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, functionName, isFunction, type Node } from '../../syntax.js';
-import { findAttempt } from './failed-release.js';
+} from '../../explore/callers.ts';
+import { execute } from '../../explore/execute.ts';
+import type { Step } from '../../explore/plan.ts';
+import { scanOf } from '../../explore/prescan/scanned-files.ts';
+import { isSameRequest, isSettled, stepIndexOf } from '../../explore/trace-queries.ts';
+import type { AnalysisContext, Trace } from '../../explore/trace.ts';
+import { identifiersIn, writtenIn } from '../../interpreter/facts.ts';
+import type { SourceFile } from '../../interpreter/files.ts';
+import { isReleaseName, isStopName } from '../../knowledge/vocabulary.ts';
+import { isSameKey } from '../../lock/key.ts';
+import { hasEffect, listKeyUses } from '../../lock/uses.ts';
+import type { KeyState } from '../../models/redis/server.ts';
+import { ancestorsOf, functionName, isFunction, type Node } from '../../syntax.ts';
+import { findAttempt } from './failed-release.ts';
 
 /** Code that the process calls from outside. */
 export interface Part extends Subject {

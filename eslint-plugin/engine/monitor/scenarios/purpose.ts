@@ -3,15 +3,15 @@
  * the names of the request and of its work, and the states that the work is given. The first word that says either decides, unless the
  * work is given a state such as `paid` and none such as `cancelled`.
  */
-import { siteIn } from '../../checkers/section/section.js';
-import { callsBelow, callStack, commonCall } from '../../explore/call-stack.js';
-import type { Trace } from '../../explore/trace.js';
-import { leavesOf, type Value } from '../../interpreter/values.js';
-import { isCancellationName, isCompletionName } from '../../knowledge/vocabulary.js';
-import type { Work } from '../../lock/work.js';
-import type { Command } from '../../models/redis/server.js';
-import { ancestorsOf, functionName, isInCatch, lastName, type Node } from '../../syntax.js';
-import { queryOf } from './changes.js';
+import { siteIn } from '../../checkers/section/section.ts';
+import { callsBelow, callStack, commonCall } from '../../explore/call-stack.ts';
+import type { Trace } from '../../explore/trace.ts';
+import { leavesOf, type Value } from '../../interpreter/values.ts';
+import { isCancellationName, isCompletionName } from '../../knowledge/vocabulary.ts';
+import type { Work } from '../../lock/work.ts';
+import type { Command } from '../../models/redis/server.ts';
+import { ancestorsOf, functionName, isInCatch, lastName, type Node } from '../../syntax.ts';
+import { queryOf } from './changes.ts';
 
 export function findPurpose(
   all: readonly Work[],

@@ -1,21 +1,21 @@
 /** The last scenario of a leadership: the leader resigns. The key is gone, unless it has become B's. */
-import { findUnsentRelease, isNeverMentioned } from '../../checkers/releases/scripts.js';
-import { describeOrder, type Section } from '../../checkers/section/section.js';
-import { hasSameCalls, runsAtExit } from '../../explore/call-stack.js';
-import { comparesToken } from '../../explore/commands.js';
-import { localSite } from '../../explore/sites.js';
-import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
-import { keyOnPath } from '../../lock/key-on-path.js';
-import { dependsOnInput } from '../../models/redis/keys.js';
-import { causes, type Command } from '../../models/redis/server.js';
-import { isFunction } from '../../syntax.js';
-import { mayBeReleased } from '../exits/unreleased.js';
-import type { Outcome } from '../invariant.js';
-import { findMismatch } from '../releases.js';
-import { judgeSuccessor } from '../spares-successor.js';
-import { listOnKey, MIDTERM, replay, tickOf, type Candidate, type Leadership } from './candidate.js';
-import { describeFailedRelease } from './failed-release.js';
-import type { Part } from './parts.js';
+import { findUnsentRelease, isNeverMentioned } from '../../checkers/releases/scripts.ts';
+import { describeOrder, type Section } from '../../checkers/section/section.ts';
+import { hasSameCalls, runsAtExit } from '../../explore/call-stack.ts';
+import { comparesToken } from '../../explore/commands.ts';
+import { localSite } from '../../explore/sites.ts';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.ts';
+import { keyOnPath } from '../../lock/key-on-path.ts';
+import { dependsOnInput } from '../../models/redis/keys.ts';
+import { causes, type Command } from '../../models/redis/server.ts';
+import { isFunction } from '../../syntax.ts';
+import { mayBeReleased } from '../exits/unreleased.ts';
+import type { Outcome } from '../invariant.ts';
+import { findMismatch } from '../releases.ts';
+import { judgeSuccessor } from '../spares-successor.ts';
+import { listOnKey, MIDTERM, replay, tickOf, type Candidate, type Leadership } from './candidate.ts';
+import { describeFailedRelease } from './failed-release.ts';
+import type { Part } from './parts.ts';
 
 export function resignationFreesKey({ path, own, stops }: Leadership): Outcome[] {
   const hasHooks =

@@ -1,7 +1,7 @@
 /** Compares the locks that go through a helper's finding with those that its baseline entry has recorded. */
-import type { HelperReference } from '../../project/records/index.js';
-import { groupBy } from '../../support/groups.js';
-import { exactKeysFirst, isRereadKey } from './keys.js';
+import type { HelperReference } from '../../project/records/index.ts';
+import { groupBy } from '../../support/groups.ts';
+import { exactKeysFirst, isRereadKey } from './keys.ts';
 
 export interface Caller {
   readonly file: string;

@@ -1,6 +1,6 @@
 /** Describes the findings of a run in the terms of a baseline's entries. */
-import { listHelperCallers } from '../../project/helpers/helper-callers.js';
-import type { LockReference } from '../../project/helpers/lock-references.js';
+import { listHelperCallers } from '../../project/helpers/helper-callers.ts';
+import type { LockReference } from '../../project/helpers/lock-references.ts';
 import type {
   Finding,
   HelperCall,
@@ -8,12 +8,12 @@ import type {
   Location,
   LockFragment,
   Role,
-} from '../../project/records/index.js';
-import { groupBy } from '../../support/groups.js';
-import { overlaps } from '../../support/spans.js';
-import type { Caller } from './callers.js';
-import type { FormerReport } from './former-reports.js';
-import type { Span } from '../../support/types.js';
+} from '../../project/records/index.ts';
+import { groupBy } from '../../support/groups.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { Caller } from './callers.ts';
+import type { FormerReport } from './former-reports.ts';
+import type { Span } from '../../support/types.ts';
 
 interface Quote {
   /** The finding's first line, trimmed. */

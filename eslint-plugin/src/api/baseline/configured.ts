@@ -1,21 +1,21 @@
 /** Applies the baseline that `lockproof.config.json` names to one file, for the hosts that do not analyse a whole project. */
 import { relative } from 'node:path';
 import { hasTrait, isTokenDefect } from 'lockproof-engine';
-import { mayUse } from '../../project/cache/source-file.js';
-import { listLockImporters } from '../../project/helpers/lock-importers.js';
-import { findReach, listLockReferences } from '../../project/helpers/lock-references.js';
-import type { Model } from '../../project/interfaces.js';
-import type { HelperReference } from '../../project/records/index.js';
-import type { ProjectConfig } from '../../workspace/config.js';
-import { ConfigError, recoverFrom } from '../../workspace/errors.js';
-import { containsWords } from '../../workspace/words.js';
-import { quoteCode, type BareFinding, type Findings } from './candidates.js';
-import { BaselineConflict, readBaseline, type Entry } from './format.js';
-import { listFormerReports } from './former-reports.js';
-import { followRenames } from './renames.js';
-import { subtractBaseline } from './subtract.js';
-import { mayStandFor } from './moved.js';
-import { mayHaveBeenUnseen } from './unseen-calls.js';
+import { mayUse } from '../../project/cache/source-file.ts';
+import { listLockImporters } from '../../project/helpers/lock-importers.ts';
+import { findReach, listLockReferences } from '../../project/helpers/lock-references.ts';
+import type { Model } from '../../project/interfaces.ts';
+import type { HelperReference } from '../../project/records/index.ts';
+import type { ProjectConfig } from '../../workspace/config.ts';
+import { ConfigError, recoverFrom } from '../../workspace/errors.ts';
+import { containsWords } from '../../workspace/words.ts';
+import { quoteCode, type BareFinding, type Findings } from './candidates.ts';
+import { BaselineConflict, readBaseline, type Entry } from './format.ts';
+import { listFormerReports } from './former-reports.ts';
+import { followRenames } from './renames.ts';
+import { subtractBaseline } from './subtract.ts';
+import { mayStandFor } from './moved.ts';
+import { mayHaveBeenUnseen } from './unseen-calls.ts';
 
 /**
  * Empty if the configuration names no baseline.

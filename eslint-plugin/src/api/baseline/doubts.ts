@@ -1,15 +1,15 @@
 /** A finding also vanishes if the analysis is incomplete. This finds the file that keeps a run from showing that one is gone. */
 import { resolve } from 'node:path';
-import type { Model } from '../../project/interfaces.js';
-import { defineQuery } from '../../project/cache/queries.js';
-import { MAX_FILE_BYTES } from '../../project/model.js';
-import type { FileSummary, Use } from '../../project/records/index.js';
-import { closureOf } from '../../support/groups.js';
-import { isScript } from '../../workspace/languages.js';
-import { listSpecifiers } from '../../workspace/module-facts.js';
-import type { Caller } from './callers.js';
-import { normalize } from './candidates.js';
-import type { Entry } from './format.js';
+import type { Model } from '../../project/interfaces.ts';
+import { defineQuery } from '../../project/cache/queries.ts';
+import { MAX_FILE_BYTES } from '../../project/model.ts';
+import type { FileSummary, Use } from '../../project/records/index.ts';
+import { closureOf } from '../../support/groups.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { listSpecifiers } from '../../workspace/module-facts.ts';
+import type { Caller } from './callers.ts';
+import { normalize } from './candidates.ts';
+import type { Entry } from './format.ts';
 
 export interface Doubt {
   readonly kind: 'missingImport' | 'undecided' | 'unread';

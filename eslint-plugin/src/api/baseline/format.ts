@@ -7,14 +7,14 @@
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import type { HelperReference } from '../../project/records/index.js';
-import type { Text } from '../../support/text.js';
-import { canonicalPath } from '../../workspace/canonical-path.js';
-import { decode } from '../../workspace/encoding.js';
-import { ConfigError } from '../../workspace/errors.js';
-import { foldersAbove } from '../../workspace/files.js';
-import { isCaller, type Caller } from './callers.js';
-import { listCandidates, listReferences, type Findings } from './candidates.js';
+import type { HelperReference } from '../../project/records/index.ts';
+import type { Text } from '../../support/text.ts';
+import { canonicalPath } from '../../workspace/canonical-path.ts';
+import { decode } from '../../workspace/encoding.ts';
+import { ConfigError } from '../../workspace/errors.ts';
+import { foldersAbove } from '../../workspace/files.ts';
+import { isCaller, type Caller } from './callers.ts';
+import { listCandidates, listReferences, type Findings } from './candidates.ts';
 
 const VERSION = 2;
 /** Earlier releases refuse a higher version, and a merge mixes entries, so each entry says how complete its lists are. */

@@ -1,15 +1,15 @@
 /** Finds the places at which a caller's runs show a fault. Up to 0.6.0, each had a report, even if the fault was a helper's. */
 import { contains } from 'lockproof-engine/syntax';
-import { findNode } from '../../project/helpers/uses.js';
-import type { Model } from '../../project/interfaces.js';
-import { describeRun } from '../../project/verdict/caller-runs.js';
-import { isSilencedAt } from '../../rules/define-rule.js';
-import { RULE_PREFIX } from '../../rules/prefix.js';
-import { spanOf } from '../../semantic/sources.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import type { Span } from '../../support/types.js';
-import { attemptOr } from '../../workspace/errors.js';
-import { isScript } from '../../workspace/languages.js';
+import { findNode } from '../../project/helpers/uses.ts';
+import type { Model } from '../../project/interfaces.ts';
+import { describeRun } from '../../project/verdict/caller-runs.ts';
+import { isSilencedAt } from '../../rules/define-rule.ts';
+import { RULE_PREFIX } from '../../rules/prefix.ts';
+import { spanOf } from '../../semantic/sources.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import type { Span } from '../../support/types.ts';
+import { attemptOr } from '../../workspace/errors.ts';
+import { isScript } from '../../workspace/languages.ts';
 
 export interface FormerReport extends Span {
   readonly messageId: string;

@@ -1,6 +1,6 @@
 /** Assigns the findings of a run to the entries of a baseline. */
-import { groupBy } from '../../support/groups.js';
-import { overlaps } from '../../support/spans.js';
+import { groupBy } from '../../support/groups.ts';
+import { overlaps } from '../../support/spans.ts';
 import {
   acquires,
   listCandidates,
@@ -8,10 +8,10 @@ import {
   type Candidate,
   type Findings,
   type QuotedFinding,
-} from './candidates.js';
-import { isRenamed } from './callers.js';
-import type { Entry } from './format.js';
-import { exactKeysFirst, isRereadKey } from './keys.js';
+} from './candidates.ts';
+import { isRenamed } from './callers.ts';
+import type { Entry } from './format.ts';
+import { exactKeysFirst, isRereadKey } from './keys.ts';
 
 /** The key survives renamed functions, so the function counts only where a key is partly unknown, or is that of one of a helper's callers. */
 function isSameLock(entry: Entry, { finding, calls, expression }: Candidate): boolean {

@@ -1,19 +1,19 @@
 /** Up to 0.6.0, a helper's fault that only a caller's run shows was reported at each caller. Those entries stand for the helper's finding. */
 import { hasTrait } from 'lockproof-engine';
-import type { HelperCall } from '../../project/records/index.js';
-import { groupBy } from '../../support/groups.js';
-import { overlaps } from '../../support/spans.js';
-import { isInSameFunction } from './callers.js';
+import type { HelperCall } from '../../project/records/index.ts';
+import { groupBy } from '../../support/groups.ts';
+import { overlaps } from '../../support/spans.ts';
+import { isInSameFunction } from './callers.ts';
 import {
   isSamePlace,
   listReferences,
   type BareFinding,
   type Candidate,
   type Findings,
-} from './candidates.js';
-import type { Entry } from './format.js';
-import type { FormerReport } from './former-reports.js';
-import { exactKeysFirst, isRereadKey } from './keys.js';
+} from './candidates.ts';
+import type { Entry } from './format.ts';
+import type { FormerReport } from './former-reports.ts';
+import { exactKeysFirst, isRereadKey } from './keys.ts';
 
 export const mayStandFor = ({ rule, references }: Entry, finding: Pick<BareFinding, 'rule'>): boolean =>
   !references && rule === finding.rule;

@@ -1,6 +1,6 @@
 /** Finds the uses of a helper that its entry lacks, and allows for what the entry's release could not see. */
-import type { HelperCall, HelperReference } from '../../project/records/index.js';
-import { claimCallers, isInSameFunction, mayBeRecordOf, type Caller } from './callers.js';
+import type { HelperCall, HelperReference } from '../../project/records/index.ts';
+import { claimCallers, isInSameFunction, mayBeRecordOf, type Caller } from './callers.ts';
 import {
   acquires,
   isSamePlace,
@@ -8,9 +8,9 @@ import {
   listReferencesToCommand,
   type Candidate,
   type Findings,
-} from './candidates.js';
-import type { Entry } from './format.js';
-import { isVaguerKey } from './keys.js';
+} from './candidates.ts';
+import type { Entry } from './format.ts';
+import { isVaguerKey } from './keys.ts';
 
 export interface ComparedCallers {
   /** The callers and references of the entry that still occur. */

@@ -1,21 +1,21 @@
 /** What `check` asks of a project to apply, record and prune a baseline. */
-import { listLockImporters } from '../../project/helpers/lock-importers.js';
-import { listLockReferences, type LockReference } from '../../project/helpers/lock-references.js';
-import type { HelperCall, Use } from '../../project/records/index.js';
-import { RULE_PREFIX } from '../../rules/prefix.js';
-import { RULE_DEFINITIONS } from '../../rules/index.js';
-import { resolveRule } from '../../rules/levels.js';
-import { getOrInsert } from '../../support/groups.js';
-import type { Session } from '../session.js';
-import { summarizeFile } from '../summarize.js';
-import type { BareFinding } from './candidates.js';
-import { listFormerPlaces, listUsedHelpers } from './configured.js';
-import { findDoubt, type Analysis, type Doubt } from './doubts.js';
-import type { Entry } from './format.js';
-import { listFormerReports, type FormerReport } from './former-reports.js';
-import { followRenames } from './renames.js';
-import { mayHaveBeenUnseen } from './unseen-calls.js';
-import type { Caller } from './callers.js';
+import { listLockImporters } from '../../project/helpers/lock-importers.ts';
+import { listLockReferences, type LockReference } from '../../project/helpers/lock-references.ts';
+import type { HelperCall, Use } from '../../project/records/index.ts';
+import { RULE_PREFIX } from '../../rules/prefix.ts';
+import { RULE_DEFINITIONS } from '../../rules/index.ts';
+import { resolveRule } from '../../rules/levels.ts';
+import { getOrInsert } from '../../support/groups.ts';
+import type { Session } from '../session.ts';
+import { summarizeFile } from '../summarize.ts';
+import type { BareFinding } from './candidates.ts';
+import { listFormerPlaces, listUsedHelpers } from './configured.ts';
+import { findDoubt, type Analysis, type Doubt } from './doubts.ts';
+import type { Entry } from './format.ts';
+import { listFormerReports, type FormerReport } from './former-reports.ts';
+import { followRenames } from './renames.ts';
+import { mayHaveBeenUnseen } from './unseen-calls.ts';
+import type { Caller } from './callers.ts';
 
 export class BaselineQueries {
   private readonly session: Session;

@@ -5,14 +5,14 @@
  * Git is not asked, because CI has only a shallow clone, and an editor sees a rename before it is staged.
  */
 import { sep } from 'node:path';
-import { defineRepositoryQuery } from '../../project/cache/queries.js';
-import type { Model } from '../../project/interfaces.js';
-import { groupBy } from '../../support/groups.js';
-import { once } from '../../support/once.js';
-import { containsWords } from '../../workspace/words.js';
-import type { Caller } from './callers.js';
-import { normalize } from './candidates.js';
-import type { Entry } from './format.js';
+import { defineRepositoryQuery } from '../../project/cache/queries.ts';
+import type { Model } from '../../project/interfaces.ts';
+import { groupBy } from '../../support/groups.ts';
+import { once } from '../../support/once.ts';
+import { containsWords } from '../../workspace/words.ts';
+import type { Caller } from './callers.ts';
+import { normalize } from './candidates.ts';
+import type { Entry } from './format.ts';
 
 /** What the text of a record's file must still have. */
 interface Clue {

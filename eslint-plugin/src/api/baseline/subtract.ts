@@ -1,14 +1,14 @@
 /** Decides which findings a baseline leaves, and which of its records are of no further use. */
-import type { HelperReference } from '../../project/records/index.js';
-import { RULE_PREFIX } from '../../rules/prefix.js';
-import { groupBy } from '../../support/groups.js';
-import { overlaps } from '../../support/spans.js';
-import type { Caller } from './callers.js';
-import { listCandidates, type Candidate, type Findings, type QuotedFinding } from './candidates.js';
-import type { Entry, Unused } from './format.js';
-import { matchEntries } from './match.js';
-import { claimAtCallers } from './moved.js';
-import { compareCallers, type ComparedCallers } from './new-calls.js';
+import type { HelperReference } from '../../project/records/index.ts';
+import { RULE_PREFIX } from '../../rules/prefix.ts';
+import { groupBy } from '../../support/groups.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { Caller } from './callers.ts';
+import { listCandidates, type Candidate, type Findings, type QuotedFinding } from './candidates.ts';
+import type { Entry, Unused } from './format.ts';
+import { matchEntries } from './match.ts';
+import { claimAtCallers } from './moved.ts';
+import { compareCallers, type ComparedCallers } from './new-calls.ts';
 
 /** The findings that the baseline lacks, each with no call, and a helper's recorded ones with the calls that it lacks. */
 type Fresh = ReadonlyMap<QuotedFinding, readonly HelperReference[]>;

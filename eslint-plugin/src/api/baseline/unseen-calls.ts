@@ -6,20 +6,20 @@
  */
 import { roleOf } from 'lockproof-engine';
 import { calledName } from 'lockproof-engine/syntax';
-import { findNode } from '../../project/helpers/uses.js';
-import type { Model } from '../../project/interfaces.js';
-import { idOfNode } from '../../project/verdict/caller-runs.js';
-import { callsByName } from '../../semantic/redis/file.js';
-import { targetOf } from '../../semantic/resolution/definitions.js';
-import { importOf } from '../../semantic/resolution/values.js';
-import { calledOn, isCallOf } from '../../semantic/syntax/ast.js';
-import { fileOf, trySearch } from '../../semantic/sources.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import type { Node, Program, Span } from '../../support/types.js';
-import { isScript } from '../../workspace/languages.js';
-import type { Caller } from './callers.js';
-import type { HelperCall } from '../../project/records/index.js';
-import { isInvocation } from '../../semantic/syntax/functions.js';
+import { findNode } from '../../project/helpers/uses.ts';
+import type { Model } from '../../project/interfaces.ts';
+import { idOfNode } from '../../project/verdict/caller-runs.ts';
+import { callsByName } from '../../semantic/redis/file.ts';
+import { targetOf } from '../../semantic/resolution/definitions.ts';
+import { importOf } from '../../semantic/resolution/values.ts';
+import { calledOn, isCallOf } from '../../semantic/syntax/ast.ts';
+import { fileOf, trySearch } from '../../semantic/sources.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import type { Node, Program, Span } from '../../support/types.ts';
+import { isScript } from '../../workspace/languages.ts';
+import type { Caller } from './callers.ts';
+import type { HelperCall } from '../../project/records/index.ts';
+import { isInvocation } from '../../semantic/syntax/functions.ts';
 
 /** Names the indirect way of a call, by its kind or by its package. Null for a direct call. */
 function findIndirectWay(model: Model, call: Node): string | null {

@@ -1,6 +1,6 @@
 /** The released entry for fixing a split lock and its callers. `createProject(…).planFix` replaces it. */
 import { Worker } from 'node:worker_threads';
-import type { LockParts } from '../../locks/outline-steps.js';
+import type { LockParts } from '../../locks/outline-steps.ts';
 
 export interface Order {
   /** Ignored: the fix does not need TypeScript. */

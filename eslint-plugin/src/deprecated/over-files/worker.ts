@@ -1,7 +1,7 @@
 /** The thread behind the deprecated `repairOverFiles`. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { createProject } from '../../api/index.js';
-import type { Order, Outcome } from './index.js';
+import { createProject } from '../../api/index.ts';
+import type { Order, Outcome } from './index.ts';
 
 async function planOrder({ folder, parts: [{ file, releases }], texts }: Order): Promise<Outcome> {
   const project = createProject({

@@ -1,39 +1,39 @@
 /** Which fixes JavaScript and TypeScript have for each message. */
 import type { Defect } from 'lockproof-engine';
-import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
-import type { Locks } from '../../locks/index.js';
-import { recordOf } from '../../project/key-search/index.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import type { RedisCommand } from '../../semantic/redis/commands.js';
-import { Obstacle, type Candidate } from '../plan/draft.js';
-import type { Reason } from '../reasons.js';
-import type { FixRequest } from '../request.js';
-import { warnInHolders } from './command/holder-warning.js';
-import { mergeBatchIntoSet } from './local/batch-acquire.js';
-import { mergeCheckIntoSet } from './local/check-then-set.js';
+import { foreignScriptCall, mismatchOf } from '../../locks/dialects.ts';
+import type { Locks } from '../../locks/index.ts';
+import { recordOf } from '../../project/key-search/index.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import type { RedisCommand } from '../../semantic/redis/commands.ts';
+import { Obstacle, type Candidate } from '../plan/draft.ts';
+import type { Reason } from '../reasons.ts';
+import type { FixRequest } from '../request.ts';
+import { warnInHolders } from './command/holder-warning.ts';
+import { mergeBatchIntoSet } from './local/batch-acquire.ts';
+import { mergeCheckIntoSet } from './local/check-then-set.ts';
 import {
   acquireBeforeTry,
   awaitAcquire,
   awaitWork,
   removeDelete,
   throwWhenBusy,
-} from './local/control-flow.js';
-import { addExpiry, mergeExpiry } from './local/expiry.js';
+} from './local/control-flow.ts';
+import { addExpiry, mergeExpiry } from './local/expiry.ts';
 import {
   checkLeaseInLoop,
   rethrowLoss,
   stopRenewal,
   throwWhenLost,
   warnWhenLost,
-} from './local/lease-loss.js';
-import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/libraries.js';
-import { addNx, passKeysAsArray, respellOptions } from './local/options.js';
-import { assertScriptsCanBeRespelt, respellScriptCall } from './local/script-call.js';
-import { awaitRelease, canAwait, catchRejection, correctUnit } from './ordering/expressions.js';
-import { releaseAfterCommit } from './ordering/release-after-commit.js';
-import { releaseInFinally } from './ordering/release-in-finally.js';
-import { rewriteAsWithLock } from './renewal/index.js';
-import { swapInRuntime } from './token/index.js';
+} from './local/lease-loss.ts';
+import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/libraries.ts';
+import { addNx, passKeysAsArray, respellOptions } from './local/options.ts';
+import { assertScriptsCanBeRespelt, respellScriptCall } from './local/script-call.ts';
+import { awaitRelease, canAwait, catchRejection, correctUnit } from './ordering/expressions.ts';
+import { releaseAfterCommit } from './ordering/release-after-commit.ts';
+import { releaseInFinally } from './ordering/release-in-finally.ts';
+import { rewriteAsWithLock } from './renewal/index.ts';
+import { swapInRuntime } from './token/index.ts';
 
 interface Fixer {
   /** True if the first candidates rewrite the whole lock. */

@@ -1,9 +1,9 @@
 /** Lists the candidates for a finding in JavaScript or TypeScript. */
-import type { OpenFile } from '../../project/interfaces.js';
-import { isTypeScript, spanOf } from '../../semantic/sources.js';
-import { groupBy } from '../../support/groups.js';
-import type { Span } from '../../support/types.js';
-import { isWithin } from '../plan/apply.js';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { isTypeScript, spanOf } from '../../semantic/sources.ts';
+import { groupBy } from '../../support/groups.ts';
+import type { Span } from '../../support/types.ts';
+import { isWithin } from '../plan/apply.ts';
 import {
   addCaveats,
   catchObstacle,
@@ -13,14 +13,14 @@ import {
   type Candidate,
   type Draft,
   type DraftEdit,
-} from '../plan/draft.js';
-import type { FixRequest } from '../request.js';
-import { cleanUp } from './clean-up/index.js';
-import { fixerOf } from './fixers.js';
-import { rewriteAsWithLock } from './renewal/index.js';
-import { tryStrategies, type StrategyName } from './strategies.js';
-import { noteBrokenTests } from './tests/index.js';
-import { spreadBlocks } from './text/spread-blocks.js';
+} from '../plan/draft.ts';
+import type { FixRequest } from '../request.ts';
+import { cleanUp } from './clean-up/index.ts';
+import { fixerOf } from './fixers.ts';
+import { rewriteAsWithLock } from './renewal/index.ts';
+import { tryStrategies, type StrategyName } from './strategies.ts';
+import { noteBrokenTests } from './tests/index.ts';
+import { spreadBlocks } from './text/spread-blocks.ts';
 
 /** Lazily, best first. Each candidate comes with the name of its strategy. */
 export function* listCandidates(request: FixRequest): Generator<[StrategyName, Candidate]> {

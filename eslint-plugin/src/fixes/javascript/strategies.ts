@@ -1,26 +1,26 @@
 /** The kinds of fix for JavaScript and TypeScript, in the order in which they are tried. `explain-fix` prints their names. */
 import { hasTrait, type Defect } from 'lockproof-engine';
-import type { FileLock } from '../../locks/index.js';
-import { unguardedEffects } from '../../locks/scripts.js';
-import { findFallbackUser } from '../../project/helpers/fallback-users.js';
-import { lifetimeOf } from '../../project/helpers/token-callers.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { fileOf, spanOf } from '../../semantic/sources.js';
-import { lazy } from '../../support/once.js';
-import type { Node } from '../../support/types.js';
-import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.js';
-import type { FixRequest } from '../request.js';
-import type { Check } from './atomic/checked-value.js';
-import { findCheck, listCheckFixes, parsesValue } from './atomic/index.js';
-import { fixerOf, locateFinding } from './fixers.js';
-import { listLoneAcquireFixes } from './half/lone-acquire.js';
-import { listRuntimeReleases } from './half/runtime-release.js';
-import { listOwnerComparisons } from './owner/index.js';
-import { listRenewals } from './renewal/index.js';
-import { noteBrokenTests } from './tests/index.js';
-import { fixEachRequest, fixOwnership } from './token/index.js';
-import { tightenPublished, tightenToken } from './token/tighten/index.js';
-import { noteUncheckedChanges } from './token/unchecked-changes.js';
+import type { FileLock } from '../../locks/index.ts';
+import { unguardedEffects } from '../../locks/scripts.ts';
+import { findFallbackUser } from '../../project/helpers/fallback-users.ts';
+import { lifetimeOf } from '../../project/helpers/token-callers.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { fileOf, spanOf } from '../../semantic/sources.ts';
+import { lazy } from '../../support/once.ts';
+import type { Node } from '../../support/types.ts';
+import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.ts';
+import type { FixRequest } from '../request.ts';
+import type { Check } from './atomic/checked-value.ts';
+import { findCheck, listCheckFixes, parsesValue } from './atomic/index.ts';
+import { fixerOf, locateFinding } from './fixers.ts';
+import { listLoneAcquireFixes } from './half/lone-acquire.ts';
+import { listRuntimeReleases } from './half/runtime-release.ts';
+import { listOwnerComparisons } from './owner/index.ts';
+import { listRenewals } from './renewal/index.ts';
+import { noteBrokenTests } from './tests/index.ts';
+import { fixEachRequest, fixOwnership } from './token/index.ts';
+import { tightenPublished, tightenToken } from './token/tighten/index.ts';
+import { noteUncheckedChanges } from './token/unchecked-changes.ts';
 
 /** What the strategies that rewrite a lock share. */
 interface LockAttempt {

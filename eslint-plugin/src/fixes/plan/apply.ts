@@ -1,6 +1,6 @@
 /** Applies edits to a text, and maps offsets of the new text back to the old one. */
-import type { Range } from '../../support/types.js';
-import type { Edit } from '../result.js';
+import type { Range } from '../../support/types.ts';
+import type { Edit } from '../result.ts';
 
 /** Sorts edits and joins those that touch. Null if edits overlap. */
 export function normalizeEdits(edits: readonly Edit[]): Edit[] | null {

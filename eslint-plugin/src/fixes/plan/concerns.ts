@@ -2,11 +2,11 @@
  * Sorts what is known about a lock into three classes. A harmless fact leaves its fix safe. A doubt makes it unsafe, and names the
  * line to review. An obstacle declines it, and names the line and what to write there.
  */
-import type { LockUse, UseFact } from '../../project/records/index.js';
-import type { Span } from '../../support/types.js';
-import type { Change } from '../changes.js';
-import type { Reason } from '../reasons.js';
-import { Obstacle, type Caveat } from './draft.js';
+import type { LockUse, UseFact } from '../../project/records/index.ts';
+import type { Span } from '../../support/types.ts';
+import type { Change } from '../changes.ts';
+import type { Reason } from '../reasons.ts';
+import { Obstacle, type Caveat } from './draft.ts';
 
 type Weight = 'harmless' | { readonly doubt: Change } | { readonly obstacle: Reason };
 

@@ -1,5 +1,5 @@
 /** The doubts that name a missing premise of `kinds.ts`. */
-import type { Texts } from '../../support/text.js';
+import type { Texts } from '../../support/text.ts';
 
 export const PREMISE_DOUBTS = {
   catchesWork: {

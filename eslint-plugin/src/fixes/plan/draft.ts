@@ -1,17 +1,17 @@
 /** What strategies hand to the planner: unverified edits, or the reason why there are none. */
 import type { FixVerifier } from 'lockproof-engine';
-import type { FileLock } from '../../locks/index.js';
-import type { Route, Site } from '../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../project/description/uses/index.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import type { Text } from '../../support/text.js';
-import type { Node, Span } from '../../support/types.js';
-import { HeapError } from '../../workspace/errors.js';
-import type { Edit } from '../result.js';
-import type { Change } from '../changes.js';
-import type { Reason } from '../reasons.js';
-import type { Title } from '../titles.js';
-import { SearchTooLarge, spanOf } from '../../semantic/sources.js';
+import type { FileLock } from '../../locks/index.ts';
+import type { Route, Site } from '../../project/description/sites/index.ts';
+import type { JavaScriptUse } from '../../project/description/uses/index.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import type { Text } from '../../support/text.ts';
+import type { Node, Span } from '../../support/types.ts';
+import { HeapError } from '../../workspace/errors.ts';
+import type { Edit } from '../result.ts';
+import type { Change } from '../changes.ts';
+import type { Reason } from '../reasons.ts';
+import type { Title } from '../titles.ts';
+import { SearchTooLarge, spanOf } from '../../semantic/sources.ts';
 
 export interface DraftEdit extends Edit {
   /** Defaults to the file of the finding. */

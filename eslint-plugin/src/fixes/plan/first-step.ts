@@ -1,15 +1,15 @@
 /** ESLint cannot edit other files. Of a fix that has to, it gets a first step, and the findings that follow have the rest. */
 import { TOKEN_DEFECTS } from 'lockproof-engine';
-import { listRacingRuns, type RacingRun } from '../../project/description/racing-runs.js';
-import type { Span } from '../../support/types.js';
-import { isBetweenSteps } from '../javascript/token/tighten/marker.js';
-import type { FixRequest } from '../request.js';
-import type { Rewrite } from '../result.js';
-import { assessDraft, type Assessment } from './assess.js';
-import { isDraft, type Draft } from './draft.js';
-import { requestOfRun } from './lock-requests.js';
-import { createVerifiers } from './verify.js';
-import type { HasSafeFix } from './whole-lock.js';
+import { listRacingRuns, type RacingRun } from '../../project/description/racing-runs.ts';
+import type { Span } from '../../support/types.ts';
+import { isBetweenSteps } from '../javascript/token/tighten/marker.ts';
+import type { FixRequest } from '../request.ts';
+import type { Rewrite } from '../result.ts';
+import { assessDraft, type Assessment } from './assess.ts';
+import { isDraft, type Draft } from './draft.ts';
+import { requestOfRun } from './lock-requests.ts';
+import { createVerifiers } from './verify.ts';
+import type { HasSafeFix } from './whole-lock.ts';
 
 const MAX_COMPARED_CALLERS = 2;
 

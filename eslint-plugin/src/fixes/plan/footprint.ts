@@ -1,11 +1,11 @@
 /** Decides whether fixes that were planned on one text can all be applied, so that a file with many locks is not analysed after each. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { functionsAround } from '../../semantic/syntax/ast.js';
-import { nodesIn } from '../../semantic/sources.js';
-import { bindingOf } from '../../semantic/syntax/variables.js';
-import type { Node, SourceCode } from '../../support/types.js';
-import type { Edit, FileChange, Footprint, Rewrite } from '../result.js';
-import { applyEdits, isWithin, mapRange, WORD } from './apply.js';
+import { functionsAround } from '../../semantic/syntax/ast.ts';
+import { nodesIn } from '../../semantic/sources.ts';
+import { bindingOf } from '../../semantic/syntax/variables.ts';
+import type { Node, SourceCode } from '../../support/types.ts';
+import type { Edit, FileChange, Footprint, Rewrite } from '../result.ts';
+import { applyEdits, isWithin, mapRange, WORD } from './apply.ts';
 
 export function footprintOf(source: SourceCode, { edits }: FileChange): Footprint {
   const functionAt = ({ range }: Edit): Node | undefined => {

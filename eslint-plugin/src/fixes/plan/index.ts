@@ -1,27 +1,27 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the best reason. */
-import { countAsPlan } from '../../project/cache/work.js';
-import { spanOf } from '../../semantic/sources.js';
-import { getOrInsert } from '../../support/groups.js';
-import { lazy, once } from '../../support/once.js';
-import type { Text } from '../../support/text.js';
-import type { Node, Span } from '../../support/types.js';
-import { CHANGES } from '../changes.js';
-import { fixerOf } from '../javascript/fixers.js';
-import { listAlternatives, listCandidates } from '../javascript/index.js';
-import type { StrategyName } from '../javascript/strategies.js';
-import { REASONS } from '../reasons.js';
-import type { FixingLanguage, FixRequest } from '../request.js';
-import type { Declined, Fix, Rewrite } from '../result.js';
-import { isRuntimeOffered, withRuntimeOffered } from '../runtime-offer.js';
-import { assessDraft, declineFix, type Assessment } from './assess.js';
-import { withOwnPlanBudget, withPlanBudget } from './budget.js';
-import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
-import { assessFirstStep, findForeignChange } from './first-step.js';
-import { expects } from './kinds.js';
-import { findTokenFinding } from './lock-requests.js';
-import { publishStage } from './stages.js';
-import { planTokenFirst } from './token-first.js';
-import { addChange, assessWholeLock, type HasSafeFix } from './whole-lock.js';
+import { countAsPlan } from '../../project/cache/work.ts';
+import { spanOf } from '../../semantic/sources.ts';
+import { getOrInsert } from '../../support/groups.ts';
+import { lazy, once } from '../../support/once.ts';
+import type { Text } from '../../support/text.ts';
+import type { Node, Span } from '../../support/types.ts';
+import { CHANGES } from '../changes.ts';
+import { fixerOf } from '../javascript/fixers.ts';
+import { listAlternatives, listCandidates } from '../javascript/index.ts';
+import type { StrategyName } from '../javascript/strategies.ts';
+import { REASONS } from '../reasons.ts';
+import type { FixingLanguage, FixRequest } from '../request.ts';
+import type { Declined, Fix, Rewrite } from '../result.ts';
+import { isRuntimeOffered, withRuntimeOffered } from '../runtime-offer.ts';
+import { assessDraft, declineFix, type Assessment } from './assess.ts';
+import { withOwnPlanBudget, withPlanBudget } from './budget.ts';
+import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.ts';
+import { assessFirstStep, findForeignChange } from './first-step.ts';
+import { expects } from './kinds.ts';
+import { findTokenFinding } from './lock-requests.ts';
+import { publishStage } from './stages.ts';
+import { planTokenFirst } from './token-first.ts';
+import { addChange, assessWholeLock, type HasSafeFix } from './whole-lock.ts';
 
 export interface PlanOptions {
   /** False skips the verifier: the result then predicts a fix, and must not be applied. */

@@ -2,47 +2,47 @@
  * The kinds of edit. A fix is safe only if each of its kinds has premises here, and all of them are shown. A new kind starts with
  * `never`. The verifier is the second check: it can only refute, and shares the blind spots of the analysis.
  */
-import type { FileLock } from '../../locks/index.js';
+import type { FileLock } from '../../locks/index.ts';
 import {
   listDecorators,
   listOtherImplementations,
   listUnknownTargets,
-} from '../../project/description/premises/dispatch.js';
-import { listExpectedErrors } from '../../project/description/premises/directives.js';
-import { listDuties } from '../../project/description/premises/handlers.js';
-import { listUnnamedReleases } from '../../project/description/premises/lone-release.js';
-import type { Objection } from '../../project/description/premises/objection.js';
-import { listOpenListings, listUsesOfLikeKeys } from '../../project/description/premises/other-keys.js';
+} from '../../project/description/premises/dispatch.ts';
+import { listExpectedErrors } from '../../project/description/premises/directives.ts';
+import { listDuties } from '../../project/description/premises/handlers.ts';
+import { listUnnamedReleases } from '../../project/description/premises/lone-release.ts';
+import type { Objection } from '../../project/description/premises/objection.ts';
+import { listOpenListings, listUsesOfLikeKeys } from '../../project/description/premises/other-keys.ts';
 import {
   listBypassedHandlers,
   listDoubtfulTtls,
   listKeepingExits,
   listOtherWriters,
-} from '../../project/description/premises/sections.js';
-import { listStaleKeys } from '../../project/description/premises/stale-keys.js';
+} from '../../project/description/premises/sections.ts';
+import { listStaleKeys } from '../../project/description/premises/stale-keys.ts';
 import {
   listAliasesOfClient,
   listReadsByTests,
   listRecordingStubs,
-} from '../../project/description/premises/tests.js';
-import { listDependentTypes } from '../../project/description/premises/types.js';
-import { listEncoders, listNarrowTypes, listUnsetOwners } from '../../project/description/premises/values.js';
+} from '../../project/description/premises/tests.ts';
+import { listDependentTypes } from '../../project/description/premises/types.ts';
+import { listEncoders, listNarrowTypes, listUnsetOwners } from '../../project/description/premises/values.ts';
 import {
   listImplementers,
   listLayers,
   listLookAlike,
   listNamesakesOfCopy,
   listOtherEffects,
-} from '../../project/description/premises/wrappers.js';
-import { findOtherDeclaration } from '../../project/description/premises/dependents.js';
+} from '../../project/description/premises/wrappers.ts';
+import { findOtherDeclaration } from '../../project/description/premises/dependents.ts';
 import { functionName } from 'lockproof-engine/syntax';
-import { SearchTooLarge, spanOf } from '../../semantic/sources.js';
-import { groupBy } from '../../support/groups.js';
-import type { Span } from '../../support/types.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { describeChange, isAboutTest, type Change } from '../changes.js';
-import { tagsOf, type Caveat, type Draft, type Tag } from './draft.js';
-import { publishStage } from './stages.js';
+import { SearchTooLarge, spanOf } from '../../semantic/sources.ts';
+import { groupBy } from '../../support/groups.ts';
+import type { Span } from '../../support/types.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { describeChange, isAboutTest, type Change } from '../changes.ts';
+import { tagsOf, type Caveat, type Draft, type Tag } from './draft.ts';
+import { publishStage } from './stages.ts';
 
 interface Context {
   readonly file: OpenFile;

@@ -7,15 +7,15 @@ import {
   TOKEN_DEFECTS,
   type KeyState,
 } from 'lockproof-engine';
-import type { FileLock } from '../../locks/index.js';
-import type { RacingRun } from '../../project/description/racing-runs.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { findFile } from '../../semantic/sources.js';
-import { distinct } from '../../support/groups.js';
-import { once } from '../../support/once.js';
-import type { Node } from '../../support/types.js';
-import type { FixRequest } from '../request.js';
-import { listFixRequests } from './token-first.js';
+import type { FileLock } from '../../locks/index.ts';
+import type { RacingRun } from '../../project/description/racing-runs.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { findFile } from '../../semantic/sources.ts';
+import { distinct } from '../../support/groups.ts';
+import { once } from '../../support/once.ts';
+import type { Node } from '../../support/types.ts';
+import type { FixRequest } from '../request.ts';
+import { listFixRequests } from './token-first.ts';
 
 /** A function of a file that acquires a key and releases it. */
 export interface LockRequest {

@@ -7,19 +7,19 @@ import {
   type FixVerifier,
 } from 'lockproof-engine';
 import { recall, remember, type Remembered } from 'lockproof-engine/reads';
-import type { Locks } from '../../locks/index.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { calledAs } from '../../semantic/syntax/place.js';
-import { findFile } from '../../semantic/sources.js';
-import { once } from '../../support/once.js';
-import type { Node, Span } from '../../support/types.js';
-import type { FixRequest } from '../request.js';
-import type { FileChange } from '../result.js';
-import { isWithin } from './apply.js';
-import { Obstacle, type Caveat, type Draft } from './draft.js';
-import { spanBeforeFix, type Verifiers } from './verify.js';
-import { listUserFiles } from '../../project/helpers/uses.js';
-import { functionsAround } from '../../semantic/syntax/ast.js';
+import type { Locks } from '../../locks/index.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { calledAs } from '../../semantic/syntax/place.ts';
+import { findFile } from '../../semantic/sources.ts';
+import { once } from '../../support/once.ts';
+import type { Node, Span } from '../../support/types.ts';
+import type { FixRequest } from '../request.ts';
+import type { FileChange } from '../result.ts';
+import { isWithin } from './apply.ts';
+import { Obstacle, type Caveat, type Draft } from './draft.ts';
+import { spanBeforeFix, type Verifiers } from './verify.ts';
+import { listUserFiles } from '../../project/helpers/uses.ts';
+import { functionsAround } from '../../semantic/syntax/ast.ts';
 
 export function declineIfRefuted(judgement: FixJudgement): FixJudgement {
   const { refuted } = judgement;

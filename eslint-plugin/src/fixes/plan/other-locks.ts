@@ -7,15 +7,15 @@
  */
 import type { Trace } from 'lockproof-engine';
 import { contains, functionName } from 'lockproof-engine/syntax';
-import type { Locks } from '../../locks/index.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { functionsAround } from '../../semantic/syntax/ast.js';
-import { findFile, nodesIn, textOf } from '../../semantic/sources.js';
-import { bindingOf } from '../../semantic/syntax/variables.js';
-import { once } from '../../support/once.js';
-import type { FunctionNode, Node } from '../../support/types.js';
-import type { Edit, FileChange } from '../result.js';
-import { applyEdits, WORD } from './apply.js';
+import type { Locks } from '../../locks/index.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { functionsAround } from '../../semantic/syntax/ast.ts';
+import { findFile, nodesIn, textOf } from '../../semantic/sources.ts';
+import { bindingOf } from '../../semantic/syntax/variables.ts';
+import { once } from '../../support/once.ts';
+import type { FunctionNode, Node } from '../../support/types.ts';
+import type { Edit, FileChange } from '../result.ts';
+import { applyEdits, WORD } from './apply.ts';
 
 /** An outermost function that acquires a lock, and assigns only to its own variables. */
 interface LockingFunction {

@@ -1,21 +1,21 @@
 /** Judges a fix by where it ends: its token arrives, and it leaves no new finding behind. */
 import { areReadAlike, isRollback, type Finding, type FixVerifier } from 'lockproof-engine';
-import type { FileLock } from '../../locks/index.js';
-import { chainOf, withCallers, type Route, type Site } from '../../project/description/sites/index.js';
-import { searchSites } from '../../project/description/sites/origins.js';
-import { isOnlyPrecaution } from '../../project/description/sites/precautions.js';
-import { keyAt } from '../../project/description/sites/same-key.js';
-import { lifetimeOf, locksThrough } from '../../project/helpers/token-callers.js';
-import { isExported } from '../../project/helpers/uses.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { isReplyTested } from '../../semantic/flow/replies.js';
-import { fileOf, spanOf } from '../../semantic/sources.js';
-import { keyReadingOf } from '../../semantic/strings/evaluate.js';
-import { overlaps } from '../../support/spans.js';
-import type { FunctionNode, Node } from '../../support/types.js';
-import { warnInHolders } from '../javascript/command/holder-warning.js';
-import { warnWhenLost } from '../javascript/local/lease-loss.js';
-import type { FixRequest } from '../request.js';
+import type { FileLock } from '../../locks/index.ts';
+import { chainOf, withCallers, type Route, type Site } from '../../project/description/sites/index.ts';
+import { searchSites } from '../../project/description/sites/origins.ts';
+import { isOnlyPrecaution } from '../../project/description/sites/precautions.ts';
+import { keyAt } from '../../project/description/sites/same-key.ts';
+import { lifetimeOf, locksThrough } from '../../project/helpers/token-callers.ts';
+import { isExported } from '../../project/helpers/uses.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { isReplyTested } from '../../semantic/flow/replies.ts';
+import { fileOf, spanOf } from '../../semantic/sources.ts';
+import { keyReadingOf } from '../../semantic/strings/evaluate.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { FunctionNode, Node } from '../../support/types.ts';
+import { warnInHolders } from '../javascript/command/holder-warning.ts';
+import { warnWhenLost } from '../javascript/local/lease-loss.ts';
+import type { FixRequest } from '../request.ts';
 import {
   catchObstacle,
   caveatAt,
@@ -24,8 +24,8 @@ import {
   unlessDeclined,
   type Caveat,
   type Draft,
-} from './draft.js';
-import { spanBeforeFix, type Verifiers } from './verify.js';
+} from './draft.ts';
+import { spanBeforeFix, type Verifiers } from './verify.ts';
 
 /**
  * A run has to lead from the acquire that stores a new token to each command that expects it. Only for a helper that nothing calls can

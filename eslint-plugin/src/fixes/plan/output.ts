@@ -1,16 +1,16 @@
 /** Selects the requests that could print something new after a fix although they have lost no lock, and has the engine run them. */
-import { chainOf, isPaired, withCallers, type Site } from '../../project/description/sites/index.js';
-import { searchSites } from '../../project/description/sites/origins.js';
-import { listPrecautions } from '../../project/description/sites/precautions.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { outcomeAt } from '../../semantic/flow/reply-uses.js';
-import { fileOf } from '../../semantic/sources.js';
-import { closureOf } from '../../support/groups.js';
-import type { Node } from '../../support/types.js';
-import type { FixRequest } from '../request.js';
-import type { Caveat, Draft } from './draft.js';
-import { listCallersOf } from './obligations.js';
-import { spanBeforeFix, type Verifiers } from './verify.js';
+import { chainOf, isPaired, withCallers, type Site } from '../../project/description/sites/index.ts';
+import { searchSites } from '../../project/description/sites/origins.ts';
+import { listPrecautions } from '../../project/description/sites/precautions.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { outcomeAt } from '../../semantic/flow/reply-uses.ts';
+import { fileOf } from '../../semantic/sources.ts';
+import { closureOf } from '../../support/groups.ts';
+import type { Node } from '../../support/types.ts';
+import type { FixRequest } from '../request.ts';
+import type { Caveat, Draft } from './draft.ts';
+import { listCallersOf } from './obligations.ts';
+import { spanBeforeFix, type Verifiers } from './verify.ts';
 
 type Subject = Pick<FixRequest, 'file' | 'lock'>;
 

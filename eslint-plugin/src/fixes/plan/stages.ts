@@ -1,8 +1,8 @@
 /** Publishes the result of each stage of a fix as plain data. `scripts/explain/fix.ts` prints it. */
 import { channel } from 'node:diagnostics_channel';
-import { locate, textOf } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
-import { basename } from '../../workspace/files.js';
+import { locate, textOf } from '../../semantic/sources.ts';
+import type { Node } from '../../support/types.ts';
+import { basename } from '../../workspace/files.ts';
 
 interface StageResult {
   readonly stage: 'describe' | 'match' | 'premises' | 'verify' | 'write';

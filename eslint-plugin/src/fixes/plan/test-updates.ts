@@ -1,7 +1,7 @@
 /** Adds to a verified draft the edits that keep the project's tests passing. */
-import { groupBy } from '../../support/groups.js';
-import { normalizeEdits } from './apply.js';
-import { tag, type Draft } from './draft.js';
+import { groupBy } from '../../support/groups.ts';
+import { normalizeEdits } from './apply.ts';
+import { tag, type Draft } from './draft.ts';
 
 /** An update that overlaps other edits is left out, and its caveat stays. */
 export function withTestUpdates(draft: Draft): Draft {

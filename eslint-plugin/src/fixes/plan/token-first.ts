@@ -1,12 +1,12 @@
 /** Renewal needs a token, stored by one SET. For another lock its fix is the fix of that; the finding stays, and its next fix renews. */
 import { TOKEN_DEFECTS, type Defect } from 'lockproof-engine';
-import type { OpenFile } from '../../project/interfaces.js';
-import type { Node } from '../../support/types.js';
-import { findFile } from '../../semantic/sources.js';
-import type { FixRequest } from '../request.js';
-import type { Fix } from '../result.js';
-import { CHANGES, type Change } from '../changes.js';
-import type { Reason } from '../reasons.js';
+import type { OpenFile } from '../../project/interfaces.ts';
+import type { Node } from '../../support/types.ts';
+import { findFile } from '../../semantic/sources.ts';
+import type { FixRequest } from '../request.ts';
+import type { Fix } from '../result.ts';
+import { CHANGES, type Change } from '../changes.ts';
+import type { Reason } from '../reasons.ts';
 
 /** By the reason for which the renewal is declined. */
 const FIRST_STEPS: Partial<Record<Reason, { readonly defects: readonly Defect[]; readonly change: Change }>> =

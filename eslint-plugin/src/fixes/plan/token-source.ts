@@ -4,17 +4,17 @@
  *     async lock() { await this.attempt(randomUUID()); }
  *     async unlock(token) { await releaseLease(redis, this.key, token); }
  */
-import { isAcquire, type Site } from '../../project/description/sites/index.js';
+import { isAcquire, type Site } from '../../project/description/sites/index.ts';
 import {
   isInWholeRequest,
   listOrigins,
   mayShareKey,
   searchSites,
-} from '../../project/description/sites/origins.js';
-import { spanOf } from '../../semantic/sources.js';
-import type { FixRequest } from '../request.js';
-import { decline, type Draft } from './draft.js';
-import type { Verifiers } from './verify.js';
+} from '../../project/description/sites/origins.ts';
+import { spanOf } from '../../semantic/sources.ts';
+import type { FixRequest } from '../request.ts';
+import { decline, type Draft } from './draft.ts';
+import type { Verifiers } from './verify.ts';
 
 /** @throws {Obstacle} if a release or renewal asks for a token that its acquire keeps to itself */
 export function assertTokenIsObtainable(

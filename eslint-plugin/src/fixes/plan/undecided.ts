@@ -1,15 +1,15 @@
 /** An undecided lock fails no check. So a fix that leaves a gap and no finding would hide a race that may remain. */
 import { BASES, type FixJudgement } from 'lockproof-engine';
-import { listAssumptions } from '../../project/verdict/assumptions.js';
-import { isAccepted } from '../../project/verdict/basis.js';
-import { recordOf } from '../../project/key-search/index.js';
-import type { Gap } from '../../project/records/index.js';
-import { isAdvisory } from '../../project/records/texts.js';
-import { overlaps } from '../../support/spans.js';
-import type { FixRequest } from '../request.js';
-import type { FileChange } from '../result.js';
-import type { Caveat, MovedRequest } from './draft.js';
-import { spanBeforeFix } from './verify.js';
+import { listAssumptions } from '../../project/verdict/assumptions.ts';
+import { isAccepted } from '../../project/verdict/basis.ts';
+import { recordOf } from '../../project/key-search/index.ts';
+import type { Gap } from '../../project/records/index.ts';
+import { isAdvisory } from '../../project/records/texts.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { FixRequest } from '../request.ts';
+import type { FileChange } from '../result.ts';
+import type { Caveat, MovedRequest } from './draft.ts';
+import { spanBeforeFix } from './verify.ts';
 
 export function findUndecidedRest(
   { file, lock, branches = [] }: Pick<FixRequest, 'file' | 'lock'> & Partial<Pick<MovedRequest, 'branches'>>,

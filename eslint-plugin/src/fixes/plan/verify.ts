@@ -1,17 +1,17 @@
 /** Parses the files as a draft leaves them, checks their names, and has the engine run them. */
 import { FixVerifier, type Host, type ReceiverHost } from 'lockproof-engine';
 import { ancestorsOf, childrenOf } from 'lockproof-engine/syntax';
-import { once } from '../../support/once.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { countRun } from '../../project/cache/work.js';
-import { fileOf, findFile, nodesIn } from '../../semantic/sources.js';
-import { functionOf } from '../../semantic/syntax/ast.js';
-import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
-import type { FileChange } from '../result.js';
-import { isWithin, mapOffsetsBack } from './apply.js';
-import { chargePlan } from './budget.js';
-import { Obstacle, type MovedRequest } from './draft.js';
-import { withoutOtherLocks } from './other-locks.js';
+import { once } from '../../support/once.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { countRun } from '../../project/cache/work.ts';
+import { fileOf, findFile, nodesIn } from '../../semantic/sources.ts';
+import { functionOf } from '../../semantic/syntax/ast.ts';
+import type { Node, Program, Range, SourceCode, Span } from '../../support/types.ts';
+import type { FileChange } from '../result.ts';
+import { isWithin, mapOffsetsBack } from './apply.ts';
+import { chargePlan } from './budget.ts';
+import { Obstacle, type MovedRequest } from './draft.ts';
+import { withoutOtherLocks } from './other-locks.ts';
 
 export interface Verifiers {
   /** For the reported file, then for each other changed file. */

@@ -3,21 +3,21 @@
  * their own commands, or share a helper with further keys. Such a draft is safe only if each of the others has a safe fix too.
  */
 import { compareKeys } from 'lockproof-engine';
-import { listRacingRuns } from '../../project/description/racing-runs.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { fileOf, findFile, spanOf } from '../../semantic/sources.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import { distinct } from '../../support/groups.js';
-import { overlaps } from '../../support/spans.js';
-import type { Text } from '../../support/text.js';
-import type { Node } from '../../support/types.js';
-import { basename } from '../../workspace/files.js';
-import { describeChange, type Change } from '../changes.js';
-import type { FixRequest } from '../request.js';
-import type { Rewrite } from '../result.js';
-import { withLocation, type Assessment } from './assess.js';
-import type { Draft } from './draft.js';
-import { listLockRequests, requestOfRun, type LockRequest } from './lock-requests.js';
+import { listRacingRuns } from '../../project/description/racing-runs.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { fileOf, findFile, spanOf } from '../../semantic/sources.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import { distinct } from '../../support/groups.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { Text } from '../../support/text.ts';
+import type { Node } from '../../support/types.ts';
+import { basename } from '../../workspace/files.ts';
+import { describeChange, type Change } from '../changes.ts';
+import type { FixRequest } from '../request.ts';
+import type { Rewrite } from '../result.ts';
+import { withLocation, type Assessment } from './assess.ts';
+import type { Draft } from './draft.ts';
+import { listLockRequests, requestOfRun, type LockRequest } from './lock-requests.ts';
 
 /** @param movesAlone true rules out a fix of all callers of the request's helper */
 export type HasSafeFix = (other: LockRequest, movesAlone: boolean) => boolean;

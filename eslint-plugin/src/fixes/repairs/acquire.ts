@@ -5,21 +5,21 @@
  *     await redis.expire(key, ttl);
  */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
-import { findAwaitingStatement } from '../../project/description/uses/check-branches.js';
-import { functionOf } from '../../semantic/syntax/ast.js';
-import { testsOf } from '../../semantic/flow/reply-uses.js';
-import { nodesIn, textOf } from '../../semantic/sources.js';
-import { statementsIn } from '../../semantic/syntax/statements.js';
-import type { CallExpression, Node } from '../../support/types.js';
-import type { Read } from './readers.js';
-import { keepCallback, testAwaited } from './replace-command.js';
-import { listValueUses } from './replies.js';
-import { findChannel, type Site } from './sites.js';
-import { giveUp, type Change } from './step.js';
-import { lacksNx } from './summary.js';
-import { copyOf, HOLE, isInScopeAt, replace, rewrite } from './syntax.js';
-import { STEPS } from './texts.js';
-import type { StepWriter } from './writer.js';
+import { findAwaitingStatement } from '../../project/description/uses/check-branches.ts';
+import { functionOf } from '../../semantic/syntax/ast.ts';
+import { testsOf } from '../../semantic/flow/reply-uses.ts';
+import { nodesIn, textOf } from '../../semantic/sources.ts';
+import { statementsIn } from '../../semantic/syntax/statements.ts';
+import type { CallExpression, Node } from '../../support/types.ts';
+import type { Read } from './readers.ts';
+import { keepCallback, testAwaited } from './replace-command.ts';
+import { listValueUses } from './replies.ts';
+import { findChannel, type Site } from './sites.ts';
+import { giveUp, type Change } from './step.ts';
+import { lacksNx } from './summary.ts';
+import { copyOf, HOLE, isInScopeAt, replace, rewrite } from './syntax.ts';
+import { STEPS } from './texts.ts';
+import type { StepWriter } from './writer.ts';
 
 /** The statements by which the user's own check leaves when it finds the key, if they can be written again at the acquire. */
 function quoteRefusal(checks: readonly Read[], acquire: Node): string[] | null {

@@ -1,16 +1,16 @@
 /** The callers of a lock's helpers that a repair has to name. */
 import { contains } from 'lockproof-engine/syntax';
-import { idOfLocation } from '../../project/verdict/fragments.js';
-import type { Location } from '../../project/records/index.js';
-import { functionOf, functionsAround } from '../../semantic/syntax/ast.js';
-import { findOptionalToken } from '../../semantic/redis/optional-token.js';
-import { callersOf } from '../../semantic/resolution/references.js';
-import { argumentFor, type Input } from '../../semantic/syntax/inputs.js';
-import type { Node } from '../../support/types.js';
-import { isOnTimer } from '../javascript/command/match/work-failure.js';
-import type { Site } from './sites.js';
-import type { Subject } from './step.js';
-import { homeOf } from './syntax.js';
+import { idOfLocation } from '../../project/verdict/fragments.ts';
+import type { Location } from '../../project/records/index.ts';
+import { functionOf, functionsAround } from '../../semantic/syntax/ast.ts';
+import { findOptionalToken } from '../../semantic/redis/optional-token.ts';
+import { callersOf } from '../../semantic/resolution/references.ts';
+import { argumentFor, type Input } from '../../semantic/syntax/inputs.ts';
+import type { Node } from '../../support/types.ts';
+import { isOnTimer } from '../javascript/command/match/work-failure.ts';
+import type { Site } from './sites.ts';
+import type { Subject } from './step.ts';
+import { homeOf } from './syntax.ts';
 
 /** How many helpers may lie between a request and its command. */
 const MAX_DEPTH = 2;

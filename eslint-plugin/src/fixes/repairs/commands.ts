@@ -2,14 +2,14 @@
  * The steps for a lock's own commands. Their code may make a check atomic, or replace a literal that nothing reads. Half a repair could
  * end the findings and leave the lock broken, so if any command needs more than that, all steps are in words.
  */
-import type { Location, WrittenCommand } from '../../project/records/index.js';
-import { idOfLocation } from '../../project/verdict/fragments.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import { overlaps } from '../../support/spans.js';
-import { isScript } from '../../workspace/languages.js';
-import { findOwnerSwitch } from '../../project/description/sites/owner-switch.js';
-import { rewriteAcquire } from './acquire.js';
-import { writeGuard } from './guard.js';
+import type { Location, WrittenCommand } from '../../project/records/index.ts';
+import { idOfLocation } from '../../project/verdict/fragments.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import { overlaps } from '../../support/spans.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { findOwnerSwitch } from '../../project/description/sites/owner-switch.ts';
+import { rewriteAcquire } from './acquire.ts';
+import { writeGuard } from './guard.ts';
 import {
   describeLock,
   listCommands,
@@ -17,17 +17,17 @@ import {
   type Commands,
   type RepairedLock,
   type ReportedSite,
-} from './lock.js';
-import { declareToken, quoteOwner, quoteStoredOwner, type Owner } from './owner.js';
-import { writePreviewSteps } from './previews.js';
-import { findChecked, type Read } from './readers.js';
-import { findStoredOwner, type Site } from './sites.js';
-import { giveUp, writeDisableComment, type Step, type Subject } from './step.js';
-import { changesOwner, isCheckedInClient, needsToken, rewritesAcquire } from './summary.js';
-import { copyOf, homeOf, isSpelledAlike, replace, rewrite } from './syntax.js';
-import { STEPS } from './texts.js';
-import { chooseExample, listExpiries, listStepsInWords } from './words.js';
-import type { StepWriter } from './writer.js';
+} from './lock.ts';
+import { declareToken, quoteOwner, quoteStoredOwner, type Owner } from './owner.ts';
+import { writePreviewSteps } from './previews.ts';
+import { findChecked, type Read } from './readers.ts';
+import { findStoredOwner, type Site } from './sites.ts';
+import { giveUp, writeDisableComment, type Step, type Subject } from './step.ts';
+import { changesOwner, isCheckedInClient, needsToken, rewritesAcquire } from './summary.ts';
+import { copyOf, homeOf, isSpelledAlike, replace, rewrite } from './syntax.ts';
+import { STEPS } from './texts.ts';
+import { chooseExample, listExpiries, listStepsInWords } from './words.ts';
+import type { StepWriter } from './writer.ts';
 
 export const WITHOUT_LOCK = new Set(['releaseByNonHolder', 'releaseWithoutAcquire']);
 

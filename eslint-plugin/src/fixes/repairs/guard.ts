@@ -5,25 +5,25 @@
  */
 import { hasBooleanFlags, type ClientLibrary } from 'lockproof-engine/clients';
 import { commandSpec } from 'lockproof-engine/commands';
-import { RUNTIME } from '../../workspace/manifests.js';
-import { findAwaitingStatement } from '../../project/description/uses/check-branches.js';
-import { functionOf } from '../../semantic/syntax/ast.js';
-import { replyNode } from '../../semantic/redis/commands.js';
-import { isReplyTested } from '../../semantic/flow/replies.js';
-import { isCondition, isDropped, outcomeAt, testsOf } from '../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, textOf } from '../../semantic/sources.js';
-import { statementsAfter } from '../../semantic/syntax/statements.js';
-import type { Node } from '../../support/types.js';
-import { installedMajor } from '../../workspace/packages.js';
-import { writeCall } from '../javascript/text/edits.js';
-import { isRuntimeInProduction, supportsRuntime } from '../manifest.js';
-import type { Owner } from './owner.js';
-import { checkReply, findCallback, keepCallback, writeIf, type Check } from './replace-command.js';
-import { asWord, findChannel, inMilliseconds, unitOf, type Channel, type Site } from './sites.js';
-import { giveUp, sentences, type Change, type Subject } from './step.js';
-import { copyOf, HOLE, indent, quoteAt, replace, replaceStatement } from './syntax.js';
-import { STEPS } from './texts.js';
-import type { StepWriter } from './writer.js';
+import { RUNTIME } from '../../workspace/manifests.ts';
+import { findAwaitingStatement } from '../../project/description/uses/check-branches.ts';
+import { functionOf } from '../../semantic/syntax/ast.ts';
+import { replyNode } from '../../semantic/redis/commands.ts';
+import { isReplyTested } from '../../semantic/flow/replies.ts';
+import { isCondition, isDropped, outcomeAt, testsOf } from '../../semantic/flow/reply-uses.ts';
+import { fileOf, isTypeScript, nodesIn, textOf } from '../../semantic/sources.ts';
+import { statementsAfter } from '../../semantic/syntax/statements.ts';
+import type { Node } from '../../support/types.ts';
+import { installedMajor } from '../../workspace/packages.ts';
+import { writeCall } from '../javascript/text/edits.ts';
+import { isRuntimeInProduction, supportsRuntime } from '../manifest.ts';
+import type { Owner } from './owner.ts';
+import { checkReply, findCallback, keepCallback, writeIf, type Check } from './replace-command.ts';
+import { asWord, findChannel, inMilliseconds, unitOf, type Channel, type Site } from './sites.ts';
+import { giveUp, sentences, type Change, type Subject } from './step.ts';
+import { copyOf, HOLE, indent, quoteAt, replace, replaceStatement } from './syntax.ts';
+import { STEPS } from './texts.ts';
+import type { StepWriter } from './writer.ts';
 
 /** A release or a renewal, with what its new code depends on. */
 interface Guard extends Site, Check {

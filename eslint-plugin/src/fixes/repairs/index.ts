@@ -1,25 +1,25 @@
 /** What to write for findings without an automatic fix. Its steps are checked as changes of the user's files, but cost no run. */
 import { longestOf } from 'lockproof-engine/lifetimes';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import { idOfLocation } from '../../project/verdict/fragments.js';
-import type { Model } from '../../project/interfaces.js';
-import type { Location, StoredValue, WrittenCommand } from '../../project/records/index.js';
-import { listWritten } from '../../project/records/written.js';
-import { annotationFor } from '../../semantic/syntax/annotations.js';
-import { locate } from '../../semantic/sources.js';
-import { distinct, groupBy } from '../../support/groups.js';
-import { fill, inLanguage, type Text } from '../../support/text.js';
-import type { Node } from '../../support/types.js';
-import { attempt } from '../../workspace/errors.js';
-import { languageOfFile } from '../../workspace/languages.js';
-import { isReleasedLater } from '../javascript/ordering/later-release.js';
-import type { Reason } from '../reasons.js';
-import type { FixRequest } from '../request.js';
-import { FOREIGN_STYLE } from './quote.js';
-import { writeDisableComment, type Step, type Subject } from './step.js';
-import { chooseRepair } from './table.js';
-import { STEPS } from './texts.js';
-import { StepWriter } from './writer.js';
+import { idOfLocation } from '../../project/verdict/fragments.ts';
+import type { Model } from '../../project/interfaces.ts';
+import type { Location, StoredValue, WrittenCommand } from '../../project/records/index.ts';
+import { listWritten } from '../../project/records/written.ts';
+import { annotationFor } from '../../semantic/syntax/annotations.ts';
+import { locate } from '../../semantic/sources.ts';
+import { distinct, groupBy } from '../../support/groups.ts';
+import { fill, inLanguage, type Text } from '../../support/text.ts';
+import type { Node } from '../../support/types.ts';
+import { attempt } from '../../workspace/errors.ts';
+import { languageOfFile } from '../../workspace/languages.ts';
+import { isReleasedLater } from '../javascript/ordering/later-release.ts';
+import type { Reason } from '../reasons.ts';
+import type { FixRequest } from '../request.ts';
+import { FOREIGN_STYLE } from './quote.ts';
+import { writeDisableComment, type Step, type Subject } from './step.ts';
+import { chooseRepair } from './table.ts';
+import { STEPS } from './texts.ts';
+import { StepWriter } from './writer.ts';
 
 export interface RepairStep {
   /** Whole sentences. Backticks mark code. */

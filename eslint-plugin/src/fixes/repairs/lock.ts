@@ -1,14 +1,14 @@
 /** Sorts the commands and reads of a lock by what its repair has to do with them. */
 import { commandSpec } from 'lockproof-engine/commands';
-import type { Location, WrittenCommand } from '../../project/records/index.js';
-import { idOfLocation } from '../../project/verdict/fragments.js';
-import { distinct } from '../../support/groups.js';
-import { listReads, type Read } from './readers.js';
-import { findSite, type Site } from './sites.js';
-import type { Subject } from './step.js';
-import { changesOwner, lacksNx } from './summary.js';
-import { homeOf } from './syntax.js';
-import type { StepWriter } from './writer.js';
+import type { Location, WrittenCommand } from '../../project/records/index.ts';
+import { idOfLocation } from '../../project/verdict/fragments.ts';
+import { distinct } from '../../support/groups.ts';
+import { listReads, type Read } from './readers.ts';
+import { findSite, type Site } from './sites.ts';
+import type { Subject } from './step.ts';
+import { changesOwner, lacksNx } from './summary.ts';
+import { homeOf } from './syntax.ts';
+import type { StepWriter } from './writer.ts';
 
 /** A general wrapper serves other keys too, so a step names the lock's call of it. */
 export const placeOf = (command: WrittenCommand): Location => command.wrapperCall ?? command;

@@ -3,21 +3,21 @@
  * at the command. The only value that it replaces is a literal which nothing reads.
  */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { isSharedState } from '../../project/description/sites/shared-state.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import { nodesIn } from '../../semantic/sources.js';
-import { calleeName, functionOf } from '../../semantic/syntax/ast.js';
-import { inputOf } from '../../semantic/syntax/inputs.js';
-import { firstCommonStatement } from '../../semantic/syntax/statements.js';
-import { bindingOf, isReassigned } from '../../semantic/syntax/variables.js';
-import { hasType, mayHaveType } from '../../semantic/types/infer.js';
-import type { Node } from '../../support/types.js';
-import { listValueUses } from './replies.js';
-import { findStoredOwner, type Site } from './sites.js';
-import { giveUp } from './step.js';
-import { copyOf, insert, isInScopeAt, isSpelledAlike } from './syntax.js';
-import { STEPS } from './texts.js';
-import type { StepWriter } from './writer.js';
+import { isSharedState } from '../../project/description/sites/shared-state.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import { nodesIn } from '../../semantic/sources.ts';
+import { calleeName, functionOf } from '../../semantic/syntax/ast.ts';
+import { inputOf } from '../../semantic/syntax/inputs.ts';
+import { firstCommonStatement } from '../../semantic/syntax/statements.ts';
+import { bindingOf, isReassigned } from '../../semantic/syntax/variables.ts';
+import { hasType, mayHaveType } from '../../semantic/types/infer.ts';
+import type { Node } from '../../support/types.ts';
+import { listValueUses } from './replies.ts';
+import { findStoredOwner, type Site } from './sites.ts';
+import { giveUp } from './step.ts';
+import { copyOf, insert, isInScopeAt, isSpelledAlike } from './syntax.ts';
+import { STEPS } from './texts.ts';
+import type { StepWriter } from './writer.ts';
 
 export interface Owner {
   /** An expression for the text that Redis compares. */

@@ -2,14 +2,14 @@
  * The steps in Go, Java and Python. Their scopes are not analysed, so they get code only for a new token whose acquire and releases
  * are in one function.
  */
-import type { CodeStyle, Location, WrittenCommand } from '../../project/records/index.js';
-import { overlaps } from '../../support/spans.js';
-import { isScript, languageOfFile, needsFrontend, type FrontendId } from '../../workspace/languages.js';
-import { LUA_OWNER_TEST, LUA_RELEASE } from './guard.js';
-import { giveUp } from './step.js';
-import { needsToken, rewritesAcquire } from './summary.js';
-import { STEPS } from './texts.js';
-import type { StepWriter } from './writer.js';
+import type { CodeStyle, Location, WrittenCommand } from '../../project/records/index.ts';
+import { overlaps } from '../../support/spans.ts';
+import { isScript, languageOfFile, needsFrontend, type FrontendId } from '../../workspace/languages.ts';
+import { LUA_OWNER_TEST, LUA_RELEASE } from './guard.ts';
+import { giveUp } from './step.ts';
+import { needsToken, rewritesAcquire } from './summary.ts';
+import { STEPS } from './texts.ts';
+import type { StepWriter } from './writer.ts';
 
 /** JavaScript and TypeScript count as one. */
 export const isSameLanguage = (a: { path: string }, b: { path: string }): boolean =>

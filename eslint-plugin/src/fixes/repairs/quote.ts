@@ -9,19 +9,19 @@ import {
   type ClientLibrary,
 } from 'lockproof-engine/clients';
 import { contains, endsWithThrow, protectedBlockOf } from 'lockproof-engine/syntax';
-import type { FileLock, TracedCommand } from '../../locks/index.js';
-import { isFallback } from '../../project/verdict/helper-defects.js';
-import type { OpenFile } from '../../project/interfaces.js';
-import { quoteCode } from '../../project/records/quoted.js';
-import type { CodeStyle, WrittenFinding } from '../../project/records/index.js';
-import { describeWritten } from '../../project/records/written.js';
-import { clientOf } from '../../semantic/redis/clients.js';
-import { isDropped } from '../../semantic/flow/reply-uses.js';
-import { findFile, importsReach, locate } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
-import { dependsOn, installedMajor } from '../../workspace/packages.js';
-import { isRuntimeInProduction, mayLackRandomUuid, supportsRuntime, targetsEdge } from '../manifest.js';
-import type { FixRequest } from '../request.js';
+import type { FileLock, TracedCommand } from '../../locks/index.ts';
+import { isFallback } from '../../project/verdict/helper-defects.ts';
+import type { OpenFile } from '../../project/interfaces.ts';
+import { quoteCode } from '../../project/records/quoted.ts';
+import type { CodeStyle, WrittenFinding } from '../../project/records/index.ts';
+import { describeWritten } from '../../project/records/written.ts';
+import { clientOf } from '../../semantic/redis/clients.ts';
+import { isDropped } from '../../semantic/flow/reply-uses.ts';
+import { findFile, importsReach, locate } from '../../semantic/sources.ts';
+import type { Node } from '../../support/types.ts';
+import { dependsOn, installedMajor } from '../../workspace/packages.ts';
+import { isRuntimeInProduction, mayLackRandomUuid, supportsRuntime, targetsEdge } from '../manifest.ts';
+import type { FixRequest } from '../request.ts';
 
 interface Reported extends Pick<FixRequest, 'cause' | 'finding' | 'node'> {
   readonly lock: FileLock | null;

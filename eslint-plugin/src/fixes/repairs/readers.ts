@@ -1,12 +1,12 @@
 /** The code that reads a lock's value, and so limits what a step may change. */
-import { idOfLocation } from '../../project/verdict/fragments.js';
-import type { Location, Use } from '../../project/records/index.js';
-import { outcomeAt, widenTest } from '../../semantic/flow/reply-uses.js';
-import { distinct } from '../../support/groups.js';
-import type { CallExpression, Node } from '../../support/types.js';
-import { listValueUses, type ValueUse } from './replies.js';
-import { giveUp } from './step.js';
-import type { StepWriter } from './writer.js';
+import { idOfLocation } from '../../project/verdict/fragments.ts';
+import type { Location, Use } from '../../project/records/index.ts';
+import { outcomeAt, widenTest } from '../../semantic/flow/reply-uses.ts';
+import { distinct } from '../../support/groups.ts';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { listValueUses, type ValueUse } from './replies.ts';
+import { giveUp } from './step.ts';
+import type { StepWriter } from './writer.ts';
 
 export interface Read {
   readonly call: CallExpression;

@@ -1,13 +1,13 @@
 /** Puts a new command in the place of an old one, so that the code around it keeps working. */
 import { isFunction } from 'lockproof-engine/syntax';
-import { findAwaitingStatement } from '../../project/description/uses/check-branches.js';
-import { isDropped } from '../../semantic/flow/reply-uses.js';
-import { isTypeScript, textOf } from '../../semantic/sources.js';
-import { isCallback } from '../../semantic/syntax/ast.js';
-import type { CallExpression, Node } from '../../support/types.js';
-import { giveUp, type Change } from './step.js';
-import { block, changeRange, copyOf, indent, replace, replaceStatement, rewriteRange } from './syntax.js';
-import type { StepWriter } from './writer.js';
+import { findAwaitingStatement } from '../../project/description/uses/check-branches.ts';
+import { isDropped } from '../../semantic/flow/reply-uses.ts';
+import { isTypeScript, textOf } from '../../semantic/sources.ts';
+import { isCallback } from '../../semantic/syntax/ast.ts';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { giveUp, type Change } from './step.ts';
+import { block, changeRange, copyOf, indent, replace, replaceStatement, rewriteRange } from './syntax.ts';
+import type { StepWriter } from './writer.ts';
 
 export function findCallback({ arguments: args }: CallExpression): Node | null {
   const last = args.at(-1);

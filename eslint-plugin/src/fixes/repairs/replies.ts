@@ -1,14 +1,14 @@
 /** What the code around a command does with its reply. */
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, wrapped } from '../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../semantic/effects/built-ins.js';
-import { callbackOf } from '../../semantic/redis/commands.js';
-import { isEmptyValue } from '../../semantic/resolution/definitions.js';
-import { chainedCall } from '../../semantic/syntax/functions.js';
-import { isLogCall } from '../../semantic/effects/logging.js';
-import { holderOf, isEquality, otherOperand, testsPresence } from '../../semantic/flow/reply-uses.js';
-import { readsOf, readsOfName } from '../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../support/types.js';
+import { calleeName, wrapped } from '../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../semantic/effects/built-ins.ts';
+import { callbackOf } from '../../semantic/redis/commands.ts';
+import { isEmptyValue } from '../../semantic/resolution/definitions.ts';
+import { chainedCall } from '../../semantic/syntax/functions.ts';
+import { isLogCall } from '../../semantic/effects/logging.ts';
+import { holderOf, isEquality, otherOperand, testsPresence } from '../../semantic/flow/reply-uses.ts';
+import { readsOf, readsOfName } from '../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, TSESTree } from '../../support/types.ts';
 
 /** A use that depends on more than whether the reply is empty. */
 export interface ValueUse {

@@ -1,27 +1,27 @@
 /** Finds a lock's recorded commands in the syntax tree, and how another command can be sent in their place. */
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
-import type { CodeStyle, Location, WrittenCommand } from '../../project/records/index.js';
-import { findWord } from '../../project/records/written.js';
+import type { CodeStyle, Location, WrittenCommand } from '../../project/records/index.ts';
+import { findWord } from '../../project/records/written.ts';
 import {
   calleeName,
   isOptionalChain,
   propertyValue,
   stringValue,
   unwrap,
-} from '../../semantic/syntax/ast.js';
-import { argumentOfJson } from '../../semantic/effects/built-ins.js';
-import { batchOf, takenMethod } from '../../semantic/redis/commands.js';
-import { valuesOf } from '../../semantic/resolution/definitions.js';
-import { commandAt, nodesOfType, sourceOf } from '../../semantic/sources.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import { bindingOf, variableNamesIn, writesOf } from '../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../support/types.js';
-import { listEvalArguments, methodFor } from '../javascript/command/channel.js';
-import { isBoundToPromiseClient } from '../javascript/command/client.js';
-import { writeCall } from '../javascript/text/edits.js';
-import { giveUp, type Change } from './step.js';
-import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, replace, rewriteRange } from './syntax.js';
-import type { StepWriter } from './writer.js';
+} from '../../semantic/syntax/ast.ts';
+import { argumentOfJson } from '../../semantic/effects/built-ins.ts';
+import { batchOf, takenMethod } from '../../semantic/redis/commands.ts';
+import { valuesOf } from '../../semantic/resolution/definitions.ts';
+import { commandAt, nodesOfType, sourceOf } from '../../semantic/sources.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import { bindingOf, variableNamesIn, writesOf } from '../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { listEvalArguments, methodFor } from '../javascript/command/channel.ts';
+import { isBoundToPromiseClient } from '../javascript/command/client.ts';
+import { writeCall } from '../javascript/text/edits.ts';
+import { giveUp, type Change } from './step.ts';
+import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, replace, rewriteRange } from './syntax.ts';
+import type { StepWriter } from './writer.ts';
 
 export interface Site {
   readonly record: WrittenCommand;

@@ -7,10 +7,10 @@ import type {
   Lock,
   LockFragment,
   StoredValue,
-} from '../../project/records/index.js';
-import type { Text, TextData } from '../../support/text.js';
-import type { Node, Span } from '../../support/types.js';
-import { languageOfFile } from '../../workspace/languages.js';
+} from '../../project/records/index.ts';
+import type { Text, TextData } from '../../support/text.ts';
+import type { Node, Span } from '../../support/types.ts';
+import { languageOfFile } from '../../workspace/languages.ts';
 
 /** All that the choice of a repair depends on. */
 export interface Situation {

@@ -7,9 +7,9 @@
  *     leadership    one id for each process
  */
 import { isTokenDefect } from 'lockproof-engine';
-import type { Text } from '../../support/text.js';
-import type { Situation } from './step.js';
-import { COMMAND_SUMMARIES as SUMMARIES } from './texts.js';
+import type { Text } from '../../support/text.ts';
+import type { Situation } from './step.ts';
+import { COMMAND_SUMMARIES as SUMMARIES } from './texts.ts';
 
 const WITHOUT_NX = new Set(['checkThenSet', 'setWithoutNx']);
 const OF_ACQUIRE = new Set([...WITHOUT_NX, 'missingExpiry', 'nonAtomicExpiry']);

@@ -1,13 +1,13 @@
 /** Quotes the user's code for a step, and changes parts of it. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { classOf, functionOf, functionsAround } from '../../semantic/syntax/ast.js';
-import { isInvocation } from '../../semantic/syntax/functions.js';
-import { fileOf, hasNodeOfType, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
-import { statementsIn } from '../../semantic/syntax/statements.js';
-import { bindingOf, variableNamed, variableNamesIn } from '../../semantic/syntax/variables.js';
-import type { FunctionNode, Node, Range } from '../../support/types.js';
-import { applyEdits, normalizeEdits } from '../plan/apply.js';
-import { giveUp, type Change } from './step.js';
+import { classOf, functionOf, functionsAround } from '../../semantic/syntax/ast.ts';
+import { isInvocation } from '../../semantic/syntax/functions.ts';
+import { fileOf, hasNodeOfType, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.ts';
+import { statementsIn } from '../../semantic/syntax/statements.ts';
+import { bindingOf, variableNamed, variableNamesIn } from '../../semantic/syntax/variables.ts';
+import type { FunctionNode, Node, Range } from '../../support/types.ts';
+import { applyEdits, normalizeEdits } from '../plan/apply.ts';
+import { giveUp, type Change } from './step.ts';
 
 /** Stands for what only the user knows. */
 export const HOLE = '…';

@@ -3,8 +3,8 @@
  * without steps is for a change that its message locates, and whose code depends on nothing but the user's intent.
  */
 import type { Defect } from 'lockproof-engine';
-import type { Text } from '../../support/text.js';
-import { WITHOUT_LOCK, writeCommandSteps } from './commands.js';
+import type { Text } from '../../support/text.ts';
+import { WITHOUT_LOCK, writeCommandSteps } from './commands.ts';
 import {
   checkHoldFirst,
   releaseAfterCommit,
@@ -13,10 +13,10 @@ import {
   renewDuringWork,
   stopOnLoss,
   stopWhenRefused,
-} from './flow.js';
-import type { Situation } from './step.js';
-import { summarizeCommands } from './summary.js';
-import type { StepWriter } from './writer.js';
+} from './flow.ts';
+import type { Situation } from './step.ts';
+import { summarizeCommands } from './summary.ts';
+import type { StepWriter } from './writer.ts';
 
 interface Row {
   readonly id: string;

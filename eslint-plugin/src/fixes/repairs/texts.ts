@@ -1,5 +1,5 @@
 /** The texts of the steps, and the summaries of the repair of a lock's commands. */
-import type { Texts } from '../../support/text.js';
+import type { Texts } from '../../support/text.ts';
 
 export const COMMAND_SUMMARIES = {
   atomicAcquire: {

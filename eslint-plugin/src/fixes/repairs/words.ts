@@ -1,18 +1,18 @@
 /** The steps for a lock that gets no code. They name the places, and say what has to hold there. */
-import type { Location } from '../../project/records/index.js';
-import { idOfLocation } from '../../project/verdict/fragments.js';
-import { findOptionalToken } from '../../semantic/redis/optional-token.js';
-import { commandAt } from '../../semantic/sources.js';
-import { inputOf } from '../../semantic/syntax/inputs.js';
-import type { Node } from '../../support/types.js';
-import { listCallers, listCallsOmitting, listCallsWithoutToken, listHeartbeats } from './callers.js';
-import { EXAMPLES } from './examples.js';
-import { placeOf, type RepairedLock, type ReportedSite } from './lock.js';
-import type { Site } from './sites.js';
-import { sentences, type Step, type Subject } from './step.js';
-import { isCheckedInClient, isOwnedByToken, needsToken, rewritesAcquire } from './summary.js';
-import { homeOf } from './syntax.js';
-import { STEPS } from './texts.js';
+import type { Location } from '../../project/records/index.ts';
+import { idOfLocation } from '../../project/verdict/fragments.ts';
+import { findOptionalToken } from '../../semantic/redis/optional-token.ts';
+import { commandAt } from '../../semantic/sources.ts';
+import { inputOf } from '../../semantic/syntax/inputs.ts';
+import type { Node } from '../../support/types.ts';
+import { listCallers, listCallsOmitting, listCallsWithoutToken, listHeartbeats } from './callers.ts';
+import { EXAMPLES } from './examples.ts';
+import { placeOf, type RepairedLock, type ReportedSite } from './lock.ts';
+import type { Site } from './sites.ts';
+import { sentences, type Step, type Subject } from './step.ts';
+import { isCheckedInClient, isOwnedByToken, needsToken, rewritesAcquire } from './summary.ts';
+import { homeOf } from './syntax.ts';
+import { STEPS } from './texts.ts';
 
 const IN_SLOT = new Set(['lostRelease', 'sharedSlot']);
 

@@ -1,18 +1,18 @@
 /** Collects the steps of one repair in JavaScript, gives their new names, and checks the files that result. */
-import type { Model } from '../../project/interfaces.js';
-import { fileOf, sourceOf, type SourceFile } from '../../semantic/sources.js';
-import { getOrInsert, groupBy } from '../../support/groups.js';
-import type { Text, TextData } from '../../support/text.js';
-import type { CallExpression, Node, SourceCode, Span } from '../../support/types.js';
-import { isScript } from '../../workspace/languages.js';
-import { nameAt } from '../javascript/import/index.js';
-import { syntaxOf } from '../javascript/import/syntax.js';
-import { Names } from '../javascript/text/names.js';
-import { mayLackRandomUuid } from '../manifest.js';
-import { applyEdits, normalizeEdits } from '../plan/apply.js';
-import { GLOBALS } from '../plan/verify.js';
-import { giveUp, type Change, type Places, type Step, type Subject } from './step.js';
-import { insert, rewriteText } from './syntax.js';
+import type { Model } from '../../project/interfaces.ts';
+import { fileOf, sourceOf, type SourceFile } from '../../semantic/sources.ts';
+import { getOrInsert, groupBy } from '../../support/groups.ts';
+import type { Text, TextData } from '../../support/text.ts';
+import type { CallExpression, Node, SourceCode, Span } from '../../support/types.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { nameAt } from '../javascript/import/index.ts';
+import { syntaxOf } from '../javascript/import/syntax.ts';
+import { Names } from '../javascript/text/names.ts';
+import { mayLackRandomUuid } from '../manifest.ts';
+import { applyEdits, normalizeEdits } from '../plan/apply.ts';
+import { GLOBALS } from '../plan/verify.ts';
+import { giveUp, type Change, type Places, type Step, type Subject } from './step.ts';
+import { insert, rewriteText } from './syntax.ts';
 
 /** The characters of its lines that a step repeats around its change. */
 const MAX_CONTEXT = 120;

@@ -1,9 +1,9 @@
 /** Variables by name. Shadowing is not resolved: callers require a single definition in the whole scope instead. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { childrenOf, contains, field } from '../../frontends/syntax.js';
-import { Obstacle } from '../plan/draft.js';
-import type { Dialect, Source } from './dialect.js';
-import { enclosingFunction, scopeOf, statementOf } from './nodes.js';
+import { childrenOf, contains, field } from '../../frontends/syntax.ts';
+import { Obstacle } from '../plan/draft.ts';
+import type { Dialect, Source } from './dialect.ts';
+import { enclosingFunction, scopeOf, statementOf } from './nodes.ts';
 
 const MEMBER_NAMES: Readonly<Record<string, string>> = {
   attribute: 'attribute',

@@ -1,8 +1,8 @@
 /** The carriers `existing` and `local`: the token is available at each release already, or is a new local variable. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { closest, contains, field } from '../../frontends/syntax.js';
-import type { Caveat } from '../plan/draft.js';
-import type { Edit } from '../result.js';
+import { closest, contains, field } from '../../frontends/syntax.ts';
+import type { Caveat } from '../plan/draft.ts';
+import type { Edit } from '../result.ts';
 import {
   assignedValue,
   binderOf,
@@ -11,13 +11,13 @@ import {
   freeName,
   listVariables,
   soleDefinition,
-} from './bindings.js';
-import type { Dialect, Writer } from './dialect.js';
-import { hasWord, insertBefore, replace } from './edits.js';
-import { isLockObjectField } from './field-carrier.js';
-import { commonStatement, enclosingFunction, inSameFunction, isPure, scopeOf, statementOf } from './nodes.js';
-import type { LockSyntax } from './uses.js';
-import { isReplaceable, isTokenPosition } from './values.js';
+} from './bindings.ts';
+import type { Dialect, Writer } from './dialect.ts';
+import { hasWord, insertBefore, replace } from './edits.ts';
+import { isLockObjectField } from './field-carrier.ts';
+import { commonStatement, enclosingFunction, inSameFunction, isPure, scopeOf, statementOf } from './nodes.ts';
+import type { LockSyntax } from './uses.ts';
+import { isReplaceable, isTokenPosition } from './values.ts';
 
 interface TokenPlan {
   /** What the acquires store afterwards, and the releases and renewals compare; null if the value stays. */

@@ -1,10 +1,10 @@
 /** Removes the variables and constants that a fix leaves unused. Go does not compile an unused variable. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Edit } from '../result.js';
-import { assignedValue, binderOf, findDefinitions, isFileLocal, listVariables } from './bindings.js';
-import { obstacleAt, type Dialect } from './dialect.js';
-import { isReplaced, removeStatement, staysInUse, withLeadingComments } from './edits.js';
-import { enclosingFunction, findMentions, isLiteral, isPure, scopeOf } from './nodes.js';
+import type { Edit } from '../result.ts';
+import { assignedValue, binderOf, findDefinitions, isFileLocal, listVariables } from './bindings.ts';
+import { obstacleAt, type Dialect } from './dialect.ts';
+import { isReplaced, removeStatement, staysInUse, withLeadingComments } from './edits.ts';
+import { enclosingFunction, findMentions, isLiteral, isPure, scopeOf } from './nodes.ts';
 
 export function removeDeadVariables(edits: readonly Edit[], dialect: Dialect): Edit[] {
   const dropped = listVariables(dialect.root).filter((each) => each.text !== '_' && isReplaced(each, edits));

@@ -1,13 +1,13 @@
 /** What the shared emitter for Go, Java and Python needs from each language. */
 import type { Defect } from 'lockproof-engine';
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { SourceLocation } from '../../frontends/files.js';
-import type { Span } from '../../support/types.js';
-import { Obstacle, type Caveat, type PreviewDraft } from '../plan/draft.js';
-import type { Reason } from '../reasons.js';
-import type { FixContext } from '../request.js';
-import type { Edit } from '../result.js';
-import { rangeOf } from './edits.js';
+import type { SourceLocation } from '../../frontends/files.ts';
+import type { Span } from '../../support/types.ts';
+import { Obstacle, type Caveat, type PreviewDraft } from '../plan/draft.ts';
+import type { Reason } from '../reasons.ts';
+import type { FixContext } from '../request.ts';
+import type { Edit } from '../result.ts';
+import { rangeOf } from './edits.ts';
 
 export interface Source extends FixContext, SourceLocation {
   readonly root: Syntax;

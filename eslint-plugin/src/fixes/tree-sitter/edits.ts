@@ -1,10 +1,10 @@
 /** Text edits at tree-sitter nodes. Generated text uses `\n`; `listCandidates` converts it to the file's line ending. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { childrenOf, field } from '../../frontends/syntax.js';
-import type { Range } from '../../support/types.js';
-import { Obstacle } from '../plan/draft.js';
-import type { Edit } from '../result.js';
-import { isInBlock } from './nodes.js';
+import { childrenOf, field } from '../../frontends/syntax.ts';
+import type { Range } from '../../support/types.ts';
+import { Obstacle } from '../plan/draft.ts';
+import type { Edit } from '../result.ts';
+import { isInBlock } from './nodes.ts';
 
 export const rangeOf = ({ startIndex, endIndex }: Syntax): Range => [startIndex, endIndex];
 

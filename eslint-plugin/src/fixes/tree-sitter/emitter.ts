@@ -1,8 +1,8 @@
 /** The planner's emitter for languages that are parsed by tree-sitter. A `Dialect` supplies the syntax. */
 import type { Defect } from 'lockproof-engine';
 import type { Node as Syntax } from 'web-tree-sitter';
-import { callAt } from '../../frontends/syntax.js';
-import { weighUses } from '../plan/concerns.js';
+import { callAt } from '../../frontends/syntax.ts';
+import { weighUses } from '../plan/concerns.ts';
 import {
   catchObstacle,
   Obstacle,
@@ -10,20 +10,20 @@ import {
   type Candidate,
   type Caveat,
   type PreviewDraft,
-} from '../plan/draft.js';
-import type { Edit } from '../result.js';
-import type { Title } from '../titles.js';
-import { carryExisting, carryInVariable, type CarrierStrategy } from './carriers.js';
-import { removeDeadVariables } from './dead-code.js';
-import { hasDefect, obstacleAt, spanOf, type Dialect, type Writer } from './dialect.js';
-import { replace } from './edits.js';
-import { carryInField } from './field-carrier.js';
-import { mergeOwnerCheck } from './merge-check.js';
-import { isPure } from './nodes.js';
-import { carryInParameter } from './parameter-carrier.js';
-import { listTestCaveats } from './tests.js';
-import { readLock, type LockSyntax, type OwnerAction } from './uses.js';
-import { findScriptToken, isAnonymous, isSameValue, withoutEncoding } from './values.js';
+} from '../plan/draft.ts';
+import type { Edit } from '../result.ts';
+import type { Title } from '../titles.ts';
+import { carryExisting, carryInVariable, type CarrierStrategy } from './carriers.ts';
+import { removeDeadVariables } from './dead-code.ts';
+import { hasDefect, obstacleAt, spanOf, type Dialect, type Writer } from './dialect.ts';
+import { replace } from './edits.ts';
+import { carryInField } from './field-carrier.ts';
+import { mergeOwnerCheck } from './merge-check.ts';
+import { isPure } from './nodes.ts';
+import { carryInParameter } from './parameter-carrier.ts';
+import { listTestCaveats } from './tests.ts';
+import { readLock, type LockSyntax, type OwnerAction } from './uses.ts';
+import { findScriptToken, isAnonymous, isSameValue, withoutEncoding } from './values.ts';
 
 /** How a new token gets from the acquire to each release and renewal, least invasive first. */
 const NEW_CARRIERS = [carryInVariable, carryInField, carryInParameter];

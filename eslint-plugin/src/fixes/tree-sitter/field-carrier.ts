@@ -1,13 +1,13 @@
 /** The carrier `field`: the token lives in an object that stands for one acquisition. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { closest, contains, field } from '../../frontends/syntax.js';
-import { assignedValue, findDefinitions, isFileLocal, listOtherFiles } from './bindings.js';
-import type { CarrierStrategy } from './carriers.js';
-import type { Source } from './dialect.js';
-import { insertBefore, replace } from './edits.js';
-import { enclosingClass, findMentions, listStatements, nameOf, scopeOf } from './nodes.js';
-import type { LockSyntax, OwnerAction } from './uses.js';
-import { isReplaceable, isTokenPosition } from './values.js';
+import { closest, contains, field } from '../../frontends/syntax.ts';
+import { assignedValue, findDefinitions, isFileLocal, listOtherFiles } from './bindings.ts';
+import type { CarrierStrategy } from './carriers.ts';
+import type { Source } from './dialect.ts';
+import { insertBefore, replace } from './edits.ts';
+import { enclosingClass, findMentions, listStatements, nameOf, scopeOf } from './nodes.ts';
+import type { LockSyntax, OwnerAction } from './uses.ts';
+import { isReplaceable, isTokenPosition } from './values.ts';
 
 /** The class or Go receiver that `self`, `this` or the receiver's name refers to at a node. */
 function ownerOf(node: Syntax): string | undefined {

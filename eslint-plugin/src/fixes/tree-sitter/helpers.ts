@@ -1,5 +1,5 @@
 /** Helper functions that a fix adds to a file. An identical one from an earlier fix is reused. */
-import { hasWord } from './edits.js';
+import { hasWord } from './edits.ts';
 
 export type HelperTemplate = (name: string) => string;
 

@@ -1,11 +1,11 @@
 /** Merges an owner check and the command that it guards into one atomic call. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { COMMENTS, contains, field } from '../../frontends/syntax.js';
-import type { Edit } from '../result.js';
-import type { Command, Dialect } from './dialect.js';
-import { marginOf, removeStatement } from './edits.js';
-import { discardingStatement, isInBlock, listStatements, nextStatement } from './nodes.js';
-import type { OwnerCheck } from './owner-check.js';
+import { COMMENTS, contains, field } from '../../frontends/syntax.ts';
+import type { Edit } from '../result.ts';
+import type { Command, Dialect } from './dialect.ts';
+import { marginOf, removeStatement } from './edits.ts';
+import { discardingStatement, isInBlock, listStatements, nextStatement } from './nodes.ts';
+import type { OwnerCheck } from './owner-check.ts';
 
 /** What a function returns when it deleted nothing, which is also the result of the atomic call then. */
 const RETURNS_NOTHING = /^return (?:[fF]alse|0L?|nil);?$/;

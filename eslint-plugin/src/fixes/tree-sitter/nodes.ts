@@ -1,6 +1,6 @@
 /** Queries that work on the Go, Java and Python grammars alike, whose node types hardly overlap. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { CALLS, childrenOf, closest, contains, field } from '../../frontends/syntax.js';
+import { CALLS, childrenOf, closest, contains, field } from '../../frontends/syntax.ts';
 
 const NAMED_FUNCTIONS = [
   'constructor_declaration',

@@ -1,12 +1,12 @@
 /** The uses in a lock's record that lie outside the commands being fixed. */
-import { callAt, contains } from '../../frontends/syntax.js';
-import type { FileLock } from '../../locks/index.js';
-import type { LockUse } from '../../project/records/index.js';
-import { overlaps } from '../../support/spans.js';
-import type { Span } from '../../support/types.js';
-import type { Source } from './dialect.js';
-import { scopeOf } from './nodes.js';
-import { findOwnerCheck, isGuardedBy } from './owner-check.js';
+import { callAt, contains } from '../../frontends/syntax.ts';
+import type { FileLock } from '../../locks/index.ts';
+import type { LockUse } from '../../project/records/index.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { Span } from '../../support/types.ts';
+import type { Source } from './dialect.ts';
+import { scopeOf } from './nodes.ts';
+import { findOwnerCheck, isGuardedBy } from './owner-check.ts';
 
 export const isAmong = (span: Span, uses: readonly Span[]): boolean =>
   uses.some((use) => overlaps(use, span));

@@ -1,7 +1,7 @@
 /** Recognises a GET whose reply is compared with an owner in the condition of an `if`. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { argumentsOf, childrenOf, closest, contains, field } from '../../frontends/syntax.js';
-import { binderOf, findReferences, targetsOf } from './bindings.js';
+import { argumentsOf, childrenOf, closest, contains, field } from '../../frontends/syntax.ts';
+import { binderOf, findReferences, targetsOf } from './bindings.ts';
 import {
   inSameFunction,
   isInBlock,
@@ -12,7 +12,7 @@ import {
   scopeOf,
   statementOf,
   withoutParentheses,
-} from './nodes.js';
+} from './nodes.ts';
 
 export interface OwnerCheck {
   readonly branch: Syntax;

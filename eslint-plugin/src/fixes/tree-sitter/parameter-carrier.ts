@@ -1,13 +1,13 @@
 /** The carrier `parameter`: each caller creates a token and passes it to the acquire and release functions. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { argumentsOf, childrenOf, field } from '../../frontends/syntax.js';
-import { distinct } from '../../support/groups.js';
-import type { Edit } from '../result.js';
-import { freeName, isFileLocal } from './bindings.js';
-import { findDeclarationPoint, type CarrierStrategy } from './carriers.js';
-import type { Command, Dialect } from './dialect.js';
-import { appendItem, insertBefore } from './edits.js';
-import { calleeText, callOf, enclosingClass, findMentions, nameOf, scopeOf } from './nodes.js';
+import { argumentsOf, childrenOf, field } from '../../frontends/syntax.ts';
+import { distinct } from '../../support/groups.ts';
+import type { Edit } from '../result.ts';
+import { freeName, isFileLocal } from './bindings.ts';
+import { findDeclarationPoint, type CarrierStrategy } from './carriers.ts';
+import type { Command, Dialect } from './dialect.ts';
+import { appendItem, insertBefore } from './edits.ts';
+import { calleeText, callOf, enclosingClass, findMentions, nameOf, scopeOf } from './nodes.ts';
 
 interface LockFunction {
   readonly node: Syntax;

@@ -1,11 +1,11 @@
 /** Statement edits that the fixes of single calls share. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { callAt, CALLS, childrenOf, closest, field } from '../../frontends/syntax.js';
-import { Obstacle, type PreviewDraft } from '../plan/draft.js';
-import type { Edit } from '../result.js';
-import { findOperandDefinitions, targetsOf } from './bindings.js';
-import { obstacleAt, type Command, type Dialect, type LoggingWriter } from './dialect.js';
-import { insertAfter, removeStatement, replaceStatement } from './edits.js';
+import { callAt, CALLS, childrenOf, closest, field } from '../../frontends/syntax.ts';
+import { Obstacle, type PreviewDraft } from '../plan/draft.ts';
+import type { Edit } from '../result.ts';
+import { findOperandDefinitions, targetsOf } from './bindings.ts';
+import { obstacleAt, type Command, type Dialect, type LoggingWriter } from './dialect.ts';
+import { insertAfter, removeStatement, replaceStatement } from './edits.ts';
 import {
   discardingStatement,
   inSameFunction,
@@ -14,7 +14,7 @@ import {
   statementOf,
   withAwait,
   withoutParentheses,
-} from './nodes.js';
+} from './nodes.ts';
 
 /** How a language with exceptions spells the test of a reply. */
 export interface ReplySyntax {

@@ -1,11 +1,11 @@
 /** Finds the tests that a fix would break: those that expect the old commands or value, and fake clients without EVAL. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { pointAt } from '../../project/key-search/mentions.js';
-import { findTestsOfValue } from '../../project/key-search/value-tests.js';
-import type { Caveat } from '../plan/draft.js';
-import type { Source } from './dialect.js';
-import { isLiteral } from './nodes.js';
-import { defineFact } from '../../workspace/text-facts.js';
+import { pointAt } from '../../project/key-search/mentions.ts';
+import { findTestsOfValue } from '../../project/key-search/value-tests.ts';
+import type { Caveat } from '../plan/draft.ts';
+import type { Source } from './dialect.ts';
+import { isLiteral } from './nodes.ts';
+import { defineFact } from '../../workspace/text-facts.ts';
 
 /** The spellings of unittest.mock, redismock and Mockito. */
 const EXPECTS_DELETE =

@@ -1,19 +1,19 @@
 /** Matches the uses in a lock's record with the syntax of the file. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
-import { callAt, CALLS, contains } from '../../frontends/syntax.js';
-import type { FileLock, LockCall } from '../../locks/index.js';
-import { findGetsOfName, findTextReaders } from '../../project/key-search/mentions.js';
-import type { LockUse, Role } from '../../project/records/index.js';
-import { distinct } from '../../support/groups.js';
-import { overlaps } from '../../support/spans.js';
-import type { Span } from '../../support/types.js';
-import { Obstacle } from '../plan/draft.js';
-import { assignedValue, binderOf, findDefinitions, findOperandDefinitions } from './bindings.js';
-import { obstacleAt, spanOf, type Command, type Dialect, type Source } from './dialect.js';
-import { nameOf, scopeOf, statementOf } from './nodes.js';
-import { isAmong, listOtherUses } from './other-uses.js';
-import { findOwnerCheck, isGuardedBy, type OwnerCheck } from './owner-check.js';
+import { callAt, CALLS, contains } from '../../frontends/syntax.ts';
+import type { FileLock, LockCall } from '../../locks/index.ts';
+import { findGetsOfName, findTextReaders } from '../../project/key-search/mentions.ts';
+import type { LockUse, Role } from '../../project/records/index.ts';
+import { distinct } from '../../support/groups.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { Span } from '../../support/types.ts';
+import { Obstacle } from '../plan/draft.ts';
+import { assignedValue, binderOf, findDefinitions, findOperandDefinitions } from './bindings.ts';
+import { obstacleAt, spanOf, type Command, type Dialect, type Source } from './dialect.ts';
+import { nameOf, scopeOf, statementOf } from './nodes.ts';
+import { isAmong, listOtherUses } from './other-uses.ts';
+import { findOwnerCheck, isGuardedBy, type OwnerCheck } from './owner-check.ts';
 
 interface Acquire extends Command {
   readonly value: Syntax;

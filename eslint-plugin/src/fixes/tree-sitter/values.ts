@@ -1,9 +1,9 @@
 /** The value that a lock stores today, and where it is used as the token. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { argumentsOf, closest, contains } from '../../frontends/syntax.js';
-import { hasDefect, type Dialect, type Source } from './dialect.js';
-import { findMentions, isLiteral, isPure } from './nodes.js';
-import type { LockSyntax } from './uses.js';
+import { argumentsOf, closest, contains } from '../../frontends/syntax.ts';
+import { hasDefect, type Dialect, type Source } from './dialect.ts';
+import { findMentions, isLiteral, isPure } from './nodes.ts';
+import type { LockSyntax } from './uses.ts';
 
 /** redis-py encodes arguments itself, so `token.encode()` and `b"1"` mean the same as `token` and `"1"`. */
 export const withoutEncoding = ({ text }: Syntax): string =>

@@ -1,5 +1,5 @@
 /** Go import names. The models match packages by their default names, so aliases are resolved first. */
-import { field, type Syntax } from '../syntax.js';
+import { field, type Syntax } from '../syntax.ts';
 
 export interface ImportSpec {
   readonly at: Syntax;

@@ -1,17 +1,17 @@
 /** Lowers Go calls: Redis commands first, then modelled functions, then ordinary calls. */
-import { canonicalName } from './aliases.js';
-import type { Node } from '../../support/types.js';
-import { asTarget } from '../tree.js';
-import { lowerReply, lowerErrorAccessor } from './replies.js';
-import { SCRIPT_CONSTRUCTOR } from './clients.js';
-import { lowerBuilder } from './commands.js';
-import { lowerDatabaseCall } from './database.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { isContext, type GoFile } from './file.js';
-import { lowerNewMutex } from './libraries.js';
-import { lowerKnownCall, PURE_CALL } from './known-functions.js';
-import { lowerTransaction } from './transactions.js';
-import { argumentsOf, field, type Syntax } from '../syntax.js';
+import { canonicalName } from './aliases.ts';
+import type { Node } from '../../support/types.ts';
+import { asTarget } from '../tree.ts';
+import { lowerReply, lowerErrorAccessor } from './replies.ts';
+import { SCRIPT_CONSTRUCTOR } from './clients.ts';
+import { lowerBuilder } from './commands.ts';
+import { lowerDatabaseCall } from './database.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { isContext, type GoFile } from './file.ts';
+import { lowerNewMutex } from './libraries.ts';
+import { lowerKnownCall, PURE_CALL } from './known-functions.ts';
+import { lowerTransaction } from './transactions.ts';
+import { argumentsOf, field, type Syntax } from '../syntax.ts';
 
 export function lowerCall(node: Syntax, file: GoFile): Node {
   const { tree } = file;

@@ -1,6 +1,6 @@
 /** Method tables for go-redis, redigo, rueidis, valkey-go, go-zero, GoFrame and application wrappers. */
 import { commandSpec } from 'lockproof-engine/commands';
-import { nativeArguments, type LoweredName } from '../commands.js';
+import { nativeArguments, type LoweredName } from '../commands.ts';
 
 /**
  * A literal keyword, an argument index (not counting the context), a TTL or options argument, or the

@@ -1,6 +1,6 @@
 /** Lowers client calls to the Redis commands that they send. */
-import type { Node } from '../../support/types.js';
-import { definitionOf, resolveValue, fieldsIn } from './definitions.js';
+import type { Node } from '../../support/types.ts';
+import { definitionOf, resolveValue, fieldsIn } from './definitions.ts';
 import {
   BUILDER,
   COMMANDS,
@@ -11,14 +11,14 @@ import {
   RUNS_SCRIPT,
   type Command,
   type Part,
-} from './clients.js';
-import { signalArgument } from './contexts.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { isAnyContext, itemsOf, type GoFile } from './file.js';
-import { isProjectType } from './function.js';
-import { resolvePackage } from './module.js';
-import { lowerExec, lowerQueuedCommand } from './transactions.js';
-import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
+} from './clients.ts';
+import { signalArgument } from './contexts.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { isAnyContext, itemsOf, type GoFile } from './file.ts';
+import { isProjectType } from './function.ts';
+import { resolvePackage } from './module.ts';
+import { lowerExec, lowerQueuedCommand } from './transactions.ts';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.ts';
 
 interface Method {
   readonly name: string;

@@ -1,12 +1,12 @@
 /** Models context cancellation. A command on a cancelled context never reaches Redis. */
 import { isAcquireName, isReleaseName } from 'lockproof-engine/vocabulary';
-import type { Node } from '../../support/types.js';
-import type { Tree } from '../tree.js';
-import { definitionOf, resolveValue } from './definitions.js';
-import { isAnyContext, type GoFile } from './file.js';
-import { assignedValue, declares, enclosingFunction, walkScopes } from './scopes.js';
-import { sendOnChannel } from './values.js';
-import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
+import type { Node } from '../../support/types.ts';
+import type { Tree } from '../tree.ts';
+import { definitionOf, resolveValue } from './definitions.ts';
+import { isAnyContext, type GoFile } from './file.ts';
+import { assignedValue, declares, enclosingFunction, walkScopes } from './scopes.ts';
+import { sendOnChannel } from './values.ts';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.ts';
 
 const NEVER_CANCELLED = /^context\.(?:Background|TODO|WithoutCancel)\(/;
 const MAKES_CONTEXT = /^(?:context\.With(?:Cancel|Deadline|Timeout)(?:Cause)?|signal\.NotifyContext)$/;

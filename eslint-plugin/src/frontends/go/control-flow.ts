@@ -1,12 +1,12 @@
 /** Lowers `defer`, `goto` and labels to structured control flow. */
-import type { Node } from '../../support/types.js';
-import { closest, childrenOf, type Syntax } from '../syntax.js';
-import { withCallerContext } from './contexts.js';
-import { lowerExpression } from './expressions.js';
-import type { GoFile } from './file.js';
-import { lowerStatement } from './statements.js';
-import { sendOnChannel } from './values.js';
-import { enclosingFunction, FUNCTIONS } from './scopes.js';
+import type { Node } from '../../support/types.ts';
+import { closest, childrenOf, type Syntax } from '../syntax.ts';
+import { withCallerContext } from './contexts.ts';
+import { lowerExpression } from './expressions.ts';
+import type { GoFile } from './file.ts';
+import { lowerStatement } from './statements.ts';
+import { sendOnChannel } from './values.ts';
+import { enclosingFunction, FUNCTIONS } from './scopes.ts';
 
 export function lowerSequence(nodes: readonly Syntax[], file: GoFile): Node[] {
   const done: Node[] = [];

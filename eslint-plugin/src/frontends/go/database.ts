@@ -1,10 +1,10 @@
 /** Transactions and reads of GORM, sqlx and `database/sql`. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../support/types.js';
-import { callInTransaction } from '../database.js';
-import { methodOf } from './commands.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import type { GoFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { callInTransaction } from '../database.ts';
+import { methodOf } from './commands.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import type { GoFile } from './file.ts';
 
 /** Methods that fill the variable behind their first argument. */
 const READS_INTO = /^(?:First|Last|Take|Find|Scan|(?:Get|Select)(?:Context)?)$/;

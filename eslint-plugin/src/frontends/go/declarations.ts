@@ -1,18 +1,18 @@
 /** Lowers the top level of a Go file. */
-import type { Node } from '../../support/types.js';
-import { readNeighbours, type SourceContext } from '../files.js';
-import type { Tree } from '../tree.js';
-import { receiverOf, indexFile } from './file.js';
-import { lowerFunction } from './function.js';
-import { importsOf } from './imports.js';
-import { packagesFor } from './module.js';
-import { packageOf } from './package.js';
-import { lowerDeclaration } from './statements.js';
-import { lowerClass } from './types.js';
-import { initialGlobalValue } from './values.js';
-import { field, childrenOf, type Syntax } from '../syntax.js';
-import { groupBy } from '../../support/groups.js';
-import { exportNode } from '../declarations.js';
+import type { Node } from '../../support/types.ts';
+import { readNeighbours, type SourceContext } from '../files.ts';
+import type { Tree } from '../tree.ts';
+import { receiverOf, indexFile } from './file.ts';
+import { lowerFunction } from './function.ts';
+import { importsOf } from './imports.ts';
+import { packagesFor } from './module.ts';
+import { packageOf } from './package.ts';
+import { lowerDeclaration } from './statements.ts';
+import { lowerClass } from './types.ts';
+import { initialGlobalValue } from './values.ts';
+import { field, childrenOf, type Syntax } from '../syntax.ts';
+import { groupBy } from '../../support/groups.ts';
+import { exportNode } from '../declarations.ts';
 
 export function lowerGo(root: Syntax, tree: Tree, context: SourceContext): Node[] {
   const file = indexFile(root, tree, packageOf(readNeighbours(context, '.go')), packagesFor(root, context));

@@ -1,7 +1,7 @@
 /** Approximates reaching definitions of local variables by source order. */
-import { field, childrenOf, type Syntax } from '../syntax.js';
-import { itemsOf, plainType, type GoFile } from './file.js';
-import { addTo } from '../../support/groups.js';
+import { field, childrenOf, type Syntax } from '../syntax.ts';
+import { itemsOf, plainType, type GoFile } from './file.ts';
+import { addTo } from '../../support/groups.ts';
 
 interface Definition {
   /** The source range that the definition reaches. */

@@ -1,15 +1,15 @@
 /** Lowers Go expressions. */
-import { canonicalName } from './aliases.js';
-import type { Node } from '../../support/types.js';
-import { isRadixNilTest } from './radix.js';
-import { resolveValue, definitionOf } from './definitions.js';
-import { lowerCall } from './calls.js';
-import { IS_NIL, NIL } from './clients.js';
-import { lowerFunction } from './function.js';
-import { plainType, type GoFile } from './file.js';
-import { resolvePackage } from './module.js';
-import { DURATIONS, lastSent, lowerStruct } from './values.js';
-import { childrenOf, field, fieldText, unquote, type Syntax } from '../syntax.js';
+import { canonicalName } from './aliases.ts';
+import type { Node } from '../../support/types.ts';
+import { isRadixNilTest } from './radix.ts';
+import { resolveValue, definitionOf } from './definitions.ts';
+import { lowerCall } from './calls.ts';
+import { IS_NIL, NIL } from './clients.ts';
+import { lowerFunction } from './function.ts';
+import { plainType, type GoFile } from './file.ts';
+import { resolvePackage } from './module.ts';
+import { DURATIONS, lastSent, lowerStruct } from './values.ts';
+import { childrenOf, field, fieldText, unquote, type Syntax } from '../syntax.ts';
 
 export const lowerAll = (nodes: readonly Syntax[], file: GoFile): Node[] =>
   nodes.map((node) => lowerExpression(node, file));

@@ -1,12 +1,12 @@
 /** The symbol tables of a Go file. */
-import { listImports, type ImportSpec } from './aliases.js';
-import { definitionOf, indexDefinitions, type Definitions } from './definitions.js';
-import type { Tree } from '../tree.js';
-import { SCRIPT_CONSTRUCTOR } from './clients.js';
-import { addImpliedLibrary, libraryIn } from './libraries.js';
-import type { Packages } from './module.js';
-import { packageOf, type Package } from './package.js';
-import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
+import { listImports, type ImportSpec } from './aliases.ts';
+import { definitionOf, indexDefinitions, type Definitions } from './definitions.ts';
+import type { Tree } from '../tree.ts';
+import { SCRIPT_CONSTRUCTOR } from './clients.ts';
+import { addImpliedLibrary, libraryIn } from './libraries.ts';
+import type { Packages } from './module.ts';
+import { packageOf, type Package } from './package.ts';
+import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
 
 export interface GoFile {
   readonly tree: Tree;

@@ -1,13 +1,13 @@
 /** Lowers Go functions. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import type { Node } from '../../support/types.js';
-import { startOf } from '../tree.js';
-import { isCommand } from './commands.js';
-import { isContextType, plainType, receiverOf, resultsOf, type GoFile } from './file.js';
-import { lowerBlock } from './statements.js';
-import { zeroValue } from './values.js';
-import { field, childrenOf, type Syntax } from '../syntax.js';
-import { typeNode } from '../declarations.js';
+import type { Node } from '../../support/types.ts';
+import { startOf } from '../tree.ts';
+import { isCommand } from './commands.ts';
+import { isContextType, plainType, receiverOf, resultsOf, type GoFile } from './file.ts';
+import { lowerBlock } from './statements.ts';
+import { zeroValue } from './values.ts';
+import { field, childrenOf, type Syntax } from '../syntax.ts';
+import { typeNode } from '../declarations.ts';
 
 /** True for a project type. An imported type with command methods and no lock methods counts as a client instead. */
 export const isProjectType = (type: string, { types, others, packages }: GoFile): boolean => {

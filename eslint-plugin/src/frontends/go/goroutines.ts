@@ -1,9 +1,9 @@
 /** Lowers `go` statements, and the `WaitGroup.Wait` calls that join them. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../support/types.js';
-import { lowerExpression } from './expressions.js';
-import type { GoFile } from './file.js';
-import { enclosingFunction } from './scopes.js';
+import type { Node } from '../../support/types.ts';
+import { lowerExpression } from './expressions.ts';
+import type { GoFile } from './file.ts';
+import { enclosingFunction } from './scopes.ts';
 
 /** True for a `wg.Wait()` after a `go` statement of the same function that calls `wg.Done()` or passes `&wg`. */
 function joins(wait: Syntax, start: Syntax): boolean {

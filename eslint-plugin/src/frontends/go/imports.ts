@@ -1,10 +1,10 @@
 /** Lowers Go imports, including the implicit ones between files of a package. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../support/types.js';
-import { type GoFile } from './file.js';
-import { packageOf } from './package.js';
-import { startOf } from '../tree.js';
-import { importNode } from '../declarations.js';
+import type { Node } from '../../support/types.ts';
+import { type GoFile } from './file.ts';
+import { packageOf } from './package.ts';
+import { startOf } from '../tree.ts';
+import { importNode } from '../declarations.ts';
 
 export const importsOf = (root: Syntax, file: GoFile): Node[] => [
   ...file.imports.map(({ at, path, name }) => importNode(at, { source: path, local: name }, file.tree)),

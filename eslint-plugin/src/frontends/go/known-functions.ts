@@ -1,14 +1,14 @@
 /** Models of Go's standard library and of common packages. */
-import { canonicalName } from './aliases.js';
-import { isErrorName } from './replies.js';
-import type { Node } from '../../support/types.js';
-import { resolveValue } from './definitions.js';
-import { asTarget } from '../tree.js';
-import { NIL } from './clients.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { type GoFile } from './file.js';
-import { DURATIONS, externalValue, lowerStruct, sendOnChannel, zeroValue } from './values.js';
-import { field, fieldText, type Syntax } from '../syntax.js';
+import { canonicalName } from './aliases.ts';
+import { isErrorName } from './replies.ts';
+import type { Node } from '../../support/types.ts';
+import { resolveValue } from './definitions.ts';
+import { asTarget } from '../tree.ts';
+import { NIL } from './clients.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { type GoFile } from './file.ts';
+import { DURATIONS, externalValue, lowerStruct, sendOnChannel, zeroValue } from './values.ts';
+import { field, fieldText, type Syntax } from '../syntax.ts';
 
 /** Conversions, lowered to their argument. */
 const CONVERSION =

@@ -1,12 +1,12 @@
 /** Maps redsync and redislock calls to the engine's lock library table. */
-import { canonicalName, defaultPackageName, type ImportSpec } from './aliases.js';
-import type { Node } from '../../support/types.js';
-import { asTarget } from '../tree.js';
-import { methodOf } from './commands.js';
-import { signalArgument } from './contexts.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { type GoFile } from './file.js';
-import { argumentsOf, field, type Syntax } from '../syntax.js';
+import { canonicalName, defaultPackageName, type ImportSpec } from './aliases.ts';
+import type { Node } from '../../support/types.ts';
+import { asTarget } from '../tree.ts';
+import { methodOf } from './commands.ts';
+import { signalArgument } from './contexts.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { type GoFile } from './file.ts';
+import { argumentsOf, field, type Syntax } from '../syntax.ts';
 
 /** Captures the package name. */
 const LIBRARY = /^github\.com\/(?:go-redsync\/(redsync)|bsm\/(redislock))(?:\/v\d+)?$/;

@@ -1,9 +1,9 @@
 /** Resolves imports within the enclosing Go module through `go.mod`. */
-import { foldersAbove, join } from '../../workspace/files.js';
-import { readFolder, type Neighbours, type SourceLocation } from '../files.js';
-import { field, type Syntax } from '../syntax.js';
-import { packageOf, type Package } from './package.js';
-import { declares, walkScopes } from './scopes.js';
+import { foldersAbove, join } from '../../workspace/files.ts';
+import { readFolder, type Neighbours, type SourceLocation } from '../files.ts';
+import { field, type Syntax } from '../syntax.ts';
+import { packageOf, type Package } from './package.ts';
+import { declares, walkScopes } from './scopes.ts';
 
 export interface Module {
   /** True if `uuid.NewString()` is available. */

@@ -1,6 +1,6 @@
 /** Indexes the declarations of a Go package with regular expressions, because most of its files are never parsed. */
 import { memoizeByName } from 'lockproof-engine/memoize';
-import { MAX_CACHED_TEXTS, type Neighbours } from '../files.js';
+import { MAX_CACHED_TEXTS, type Neighbours } from '../files.ts';
 
 export interface Package {
   /** The declaring file of each top-level name. */

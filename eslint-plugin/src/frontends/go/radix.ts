@@ -1,11 +1,11 @@
 /** radix writes the reply through a pointer: `pool.Do(radix.Cmd(&reply, "SET", key, token, "NX"))`. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, field, type Syntax } from '../syntax.js';
-import { asTarget } from '../tree.js';
-import { methodOf } from './commands.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import type { GoFile } from './file.js';
-import { resolveValue, fieldsIn, definitionOf } from './definitions.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, field, type Syntax } from '../syntax.ts';
+import { asTarget } from '../tree.ts';
+import { methodOf } from './commands.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import type { GoFile } from './file.ts';
+import { resolveValue, fieldsIn, definitionOf } from './definitions.ts';
 
 /** Lowers a radix call to an assignment followed by a nil error; null for other calls. */
 export function lowerRadixCall(call: Syntax, file: GoFile): Node | null {

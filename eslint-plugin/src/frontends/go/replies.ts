@@ -2,16 +2,16 @@
  * Lowers Redis replies. go-redis returns a command object with accessors; other clients return a value and
  * an error.
  */
-import { canonicalName } from './aliases.js';
-import type { Node } from '../../support/types.js';
-import { lowerRadixCall } from './radix.js';
-import { resolveValue, definitionOf } from './definitions.js';
-import { ACCESSORS, CONVERSION, NIL, type Accessor } from './clients.js';
-import { isOwnCall, methodOf, lowerCommand } from './commands.js';
-import { lowerExpression } from './expressions.js';
-import { type GoFile } from './file.js';
-import { lowerLibraryCall } from './libraries.js';
-import { argumentsOf, field, type Syntax } from '../syntax.js';
+import { canonicalName } from './aliases.ts';
+import type { Node } from '../../support/types.ts';
+import { lowerRadixCall } from './radix.ts';
+import { resolveValue, definitionOf } from './definitions.ts';
+import { ACCESSORS, CONVERSION, NIL, type Accessor } from './clients.ts';
+import { isOwnCall, methodOf, lowerCommand } from './commands.ts';
+import { lowerExpression } from './expressions.ts';
+import { type GoFile } from './file.ts';
+import { lowerLibraryCall } from './libraries.ts';
+import { argumentsOf, field, type Syntax } from '../syntax.ts';
 
 /** A reply, and which part of it the code reads. */
 export interface Reply {

@@ -1,5 +1,5 @@
 /** Valid Go that tree-sitter-go cannot parse. */
-import { respell, toUpperCase, type Respelling } from '../respell.js';
+import { respell, toUpperCase, type Respelling } from '../respell.ts';
 
 /** The arguments of a call that hold a type which cannot be read as an expression. */
 const TYPE_ARGUMENT =

@@ -1,6 +1,6 @@
 /** Lexical scope lookup for Go. */
-import { itemsOf } from './file.js';
-import { childrenOf, closest, field, type Syntax } from '../syntax.js';
+import { itemsOf } from './file.ts';
+import { childrenOf, closest, field, type Syntax } from '../syntax.ts';
 
 /** Yields the preceding statements and enclosing nodes, nearest first. */
 export function* walkScopes(from: Syntax): Generator<Syntax> {

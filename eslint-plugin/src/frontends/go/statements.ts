@@ -1,15 +1,15 @@
 /** Lowers Go statements. */
-import type { Node } from '../../support/types.js';
-import { lowerSwitch } from './switches.js';
-import { signalExit, assignResults, lowerGoto, lowerSequence, lowerLabelled } from './control-flow.js';
-import { asTarget } from '../tree.js';
-import { lowerReply, errorOf, isErrorName, lowerErrorResult } from './replies.js';
-import { makesContext, openContext } from './contexts.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { type GoFile, isContext, itemsOf, statementsIn } from './file.js';
-import { lowerGo, lowerWait } from './goroutines.js';
-import { initialLocalValue, sendOnChannel } from './values.js';
-import { argumentsOf, field, fieldText, lowerJump, childrenOf, type Syntax } from '../syntax.js';
+import type { Node } from '../../support/types.ts';
+import { lowerSwitch } from './switches.ts';
+import { signalExit, assignResults, lowerGoto, lowerSequence, lowerLabelled } from './control-flow.ts';
+import { asTarget } from '../tree.ts';
+import { lowerReply, errorOf, isErrorName, lowerErrorResult } from './replies.ts';
+import { makesContext, openContext } from './contexts.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { type GoFile, isContext, itemsOf, statementsIn } from './file.ts';
+import { lowerGo, lowerWait } from './goroutines.ts';
+import { initialLocalValue, sendOnChannel } from './values.ts';
+import { argumentsOf, field, fieldText, lowerJump, childrenOf, type Syntax } from '../syntax.ts';
 
 /** @param before statements to prepend */
 export const lowerBlock = (node: Syntax, file: GoFile, before: readonly Node[] = []): Node =>

@@ -1,11 +1,11 @@
 /** Lowers `switch` and `select`. */
-import type { Node } from '../../support/types.js';
-import { field, childrenOf, type Syntax } from '../syntax.js';
-import type { Tree } from '../tree.js';
-import { lowerExpression } from './expressions.js';
-import { itemsOf, type GoFile } from './file.js';
-import { lowerSequence } from './control-flow.js';
-import { lowerStatement } from './statements.js';
+import type { Node } from '../../support/types.ts';
+import { field, childrenOf, type Syntax } from '../syntax.ts';
+import type { Tree } from '../tree.ts';
+import { lowerExpression } from './expressions.ts';
+import { itemsOf, type GoFile } from './file.ts';
+import { lowerSequence } from './control-flow.ts';
+import { lowerStatement } from './statements.ts';
 
 /** A nondeterministic condition, decided again in each loop iteration. */
 const unknownCondition = (at: Syntax, tree: Tree): Node =>

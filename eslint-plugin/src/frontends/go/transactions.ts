@@ -1,9 +1,9 @@
 /** Lowers WATCH, MULTI and EXEC for go-redis and redigo. */
-import type { Node } from '../../support/types.js';
-import { closest, type Syntax } from '../syntax.js';
-import { methodOf, type LoweredCommand } from './commands.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { type GoFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { closest, type Syntax } from '../syntax.ts';
+import { methodOf, type LoweredCommand } from './commands.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { type GoFile } from './file.ts';
 
 /** Methods that pass a command queue to a callback. */
 const QUEUE_METHODS: Readonly<Record<string, string>> = {

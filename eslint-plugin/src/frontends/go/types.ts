@@ -1,11 +1,11 @@
 /** Lowers Go types with their methods to classes. */
-import type { Node } from '../../support/types.js';
-import { isAcquireCall } from './contexts.js';
-import { receiverOf, resultsOf, type GoFile } from './file.js';
-import { lowerFunction, isProjectType, lowerParameters } from './function.js';
-import { partOf } from './imports.js';
-import { childrenOf, fieldText, type Syntax } from '../syntax.js';
-import { classNode, fieldNode, methodNode, syncMethodNode, typeNode } from '../declarations.js';
+import type { Node } from '../../support/types.ts';
+import { isAcquireCall } from './contexts.ts';
+import { receiverOf, resultsOf, type GoFile } from './file.ts';
+import { lowerFunction, isProjectType, lowerParameters } from './function.ts';
+import { partOf } from './imports.ts';
+import { childrenOf, fieldText, type Syntax } from '../syntax.ts';
+import { classNode, fieldNode, methodNode, syncMethodNode, typeNode } from '../declarations.ts';
 
 /** The type's `New…` function becomes the class constructor. */
 export function lowerClass(type: string, methods: readonly Syntax[], root: Syntax, file: GoFile): Node {

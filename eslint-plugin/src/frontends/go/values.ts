@@ -1,9 +1,9 @@
 /** Go durations, zero values, struct literals and channels. */
-import type { Node } from '../../support/types.js';
-import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
-import { isProjectType } from './function.js';
-import type { Tree } from '../tree.js';
-import type { GoFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
+import { isProjectType } from './function.ts';
+import type { Tree } from '../tree.ts';
+import type { GoFile } from './file.ts';
 
 /** Units of time in milliseconds. */
 export const DURATIONS: Readonly<Record<string, number>> = {

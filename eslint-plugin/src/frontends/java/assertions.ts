@@ -1,8 +1,8 @@
 /** Lowers assertion helpers (Spring, Guava, Commons, Hutool and look-alikes) to `throw`. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
-import { lowerExpression } from './expressions.js';
-import { declaredType, initializerOf, type JavaFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.ts';
+import { lowerExpression } from './expressions.ts';
+import { declaredType, initializerOf, type JavaFile } from './file.ts';
 
 /** The condition value on which each helper throws. The first matching row applies. */
 const THROWS: readonly (readonly [path: RegExp, when: boolean | 'always'])[] = [

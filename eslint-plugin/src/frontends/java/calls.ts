@@ -1,15 +1,15 @@
 /** Lowers Java calls: Redis commands first, then modelled methods, then ordinary calls. */
-import type { Node } from '../../support/types.js';
-import { asTarget } from '../tree.js';
-import { SCRIPT_CONSTRUCTOR } from './clients.js';
-import { lowerOptions, lowerCommand } from './commands.js';
-import { lowerTransactionTemplate } from './database.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { isProjectMethod, nameOfCalled, type JavaFile } from './file.js';
-import { lowerLibraryCall } from './locks.js';
-import { lowerKnownCall, PURE_CALL } from './known-methods.js';
-import { lowerThreadStart } from './threads.js';
-import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
+import type { Node } from '../../support/types.ts';
+import { asTarget } from '../tree.ts';
+import { SCRIPT_CONSTRUCTOR } from './clients.ts';
+import { lowerOptions, lowerCommand } from './commands.ts';
+import { lowerTransactionTemplate } from './database.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { isProjectMethod, nameOfCalled, type JavaFile } from './file.ts';
+import { lowerLibraryCall } from './locks.ts';
+import { lowerKnownCall, PURE_CALL } from './known-methods.ts';
+import { lowerThreadStart } from './threads.ts';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.ts';
 
 export function lowerCall(node: Syntax, file: JavaFile): Node {
   const { tree } = file;

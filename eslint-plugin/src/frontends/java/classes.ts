@@ -1,8 +1,8 @@
 /** Lowers Java classes. */
-import type { Node } from '../../support/types.js';
-import { startOf, type Span } from '../tree.js';
-import { applyTransactional } from './database.js';
-import { lowerAll, lowerExpression } from './expressions.js';
+import type { Node } from '../../support/types.ts';
+import { startOf, type Span } from '../tree.ts';
+import { applyTransactional } from './database.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
 import {
   declaratorsOf,
   FIELDS,
@@ -15,10 +15,10 @@ import {
   plainType,
   type JavaClass,
   type JavaFile,
-} from './file.js';
-import { lowerBlock, lowerStatements } from './statements.js';
-import { argumentsOf, field, childrenOf, type Syntax } from '../syntax.js';
-import { classNode, fieldNode, methodNode, syncMethodNode, typeNode } from '../declarations.js';
+} from './file.ts';
+import { lowerBlock, lowerStatements } from './statements.ts';
+import { argumentsOf, field, childrenOf, type Syntax } from '../syntax.ts';
+import { classNode, fieldNode, methodNode, syncMethodNode, typeNode } from '../declarations.ts';
 
 export function lowerClass(owner: JavaClass, whole: JavaFile): Node {
   const { tree } = whole;

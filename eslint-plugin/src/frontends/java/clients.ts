@@ -1,5 +1,5 @@
 /** Method tables for Spring's templates, Jedis, Lettuce and application wrappers. */
-import { nativeArguments, type LoweredName } from '../commands.js';
+import { nativeArguments, type LoweredName } from '../commands.ts';
 
 /** A literal keyword, an argument index, or the remaining arguments as a TTL. */
 export type Part = string | number | { readonly ttl: number };

@@ -1,5 +1,5 @@
 /** Lowers client calls to the Redis commands that they send. */
-import type { Node } from '../../support/types.js';
+import type { Node } from '../../support/types.ts';
 import {
   RETURNS_BOOLEAN,
   BINDS_KEY,
@@ -19,13 +19,13 @@ import {
   TAKES_OPTIONS,
   type Command,
   type Part,
-} from './clients.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { initializerOf, isProjectMethod, plainType, declaredType, type JavaFile } from './file.js';
-import { isDuration, toMilliseconds, unitIn } from './durations.js';
-import { receiverOf, lowerTransaction } from './transactions.js';
-import { createTree } from '../tree.js';
-import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
+} from './clients.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { initializerOf, isProjectMethod, plainType, declaredType, type JavaFile } from './file.ts';
+import { isDuration, toMilliseconds, unitIn } from './durations.ts';
+import { receiverOf, lowerTransaction } from './transactions.ts';
+import { createTree } from '../tree.ts';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.ts';
 
 const TTL_ARGUMENT = /^\d{2,}L?$|^[\w.]*(?:ttl|timeout|seconds|expire(?:_?time)?)$/i;
 

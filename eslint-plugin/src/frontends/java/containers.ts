@@ -1,8 +1,8 @@
 /** Models of lists, maps, atomics and `Optional`. An `Optional` is lowered to its value or null. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field, type Syntax } from '../syntax.js';
-import { lowerExpression } from './expressions.js';
-import { declaredType, initializerOf, plainType, type JavaFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, closest, field, type Syntax } from '../syntax.ts';
+import { lowerExpression } from './expressions.ts';
+import { declaredType, initializerOf, plainType, type JavaFile } from './file.ts';
 
 const LIST = /^(?:Array|Linked)?List$/;
 const MAP = /^(?:Concurrent|Linked)?(?:Hash)?Map$/;

@@ -1,9 +1,9 @@
 /** Spring's declarative and programmatic database transactions. */
-import type { Node } from '../../support/types.js';
-import { callInTransaction, inTransaction } from '../database.js';
-import { argumentsOf, childrenOf, field, type Syntax } from '../syntax.js';
-import { lowerExpression } from './expressions.js';
-import { declaredType, type JavaFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { callInTransaction, inTransaction } from '../database.ts';
+import { argumentsOf, childrenOf, field, type Syntax } from '../syntax.ts';
+import { lowerExpression } from './expressions.ts';
+import { declaredType, type JavaFile } from './file.ts';
 
 const NO_WRITING_TRANSACTION = /readOnly\s*=\s*true|\b(?:NOT_SUPPORTED|NEVER|SUPPORTS)\b/;
 

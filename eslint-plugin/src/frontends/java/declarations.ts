@@ -1,13 +1,13 @@
 /** Lowers the top level of a Java file. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../support/types.js';
-import type { SourceContext } from '../files.js';
-import { startOf, type Tree } from '../tree.js';
-import { lowerClass } from './classes.js';
-import { indexFile } from './file.js';
-import { importsOf } from './imports.js';
-import { REDISSON } from './locks.js';
-import { exportNode, importNode } from '../declarations.js';
+import type { Node } from '../../support/types.ts';
+import type { SourceContext } from '../files.ts';
+import { startOf, type Tree } from '../tree.ts';
+import { lowerClass } from './classes.ts';
+import { indexFile } from './file.ts';
+import { importsOf } from './imports.ts';
+import { REDISSON } from './locks.ts';
+import { exportNode, importNode } from '../declarations.ts';
 
 export function lowerJava(root: Syntax, tree: Tree, context: SourceContext): Node[] {
   const imports = importsOf(root, context);

@@ -1,8 +1,8 @@
 /** Converts Java durations to milliseconds. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../support/types.js';
-import { lowerExpression } from './expressions.js';
-import type { JavaFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { lowerExpression } from './expressions.ts';
+import type { JavaFile } from './file.ts';
 
 const UNITS: Readonly<Record<string, number>> = {
   NANO: 1e-6,

@@ -1,12 +1,12 @@
 /** Lowers Java expressions. */
-import type { Node } from '../../support/types.js';
-import { asTarget } from '../tree.js';
-import { lowerCall } from './calls.js';
-import { SCRIPT_CONSTRUCTOR, OPTION_WORDS, OPTIONS } from './clients.js';
-import { isListFilledHere } from './containers.js';
-import { nameOfField, parameterNamesOf, plainType, declaredType, type JavaFile } from './file.js';
-import { lowerBlock } from './statements.js';
-import { argumentsOf, childrenOf, field, fieldText, unquote, type Syntax } from '../syntax.js';
+import type { Node } from '../../support/types.ts';
+import { asTarget } from '../tree.ts';
+import { lowerCall } from './calls.ts';
+import { SCRIPT_CONSTRUCTOR, OPTION_WORDS, OPTIONS } from './clients.ts';
+import { isListFilledHere } from './containers.ts';
+import { nameOfField, parameterNamesOf, plainType, declaredType, type JavaFile } from './file.ts';
+import { lowerBlock } from './statements.ts';
+import { argumentsOf, childrenOf, field, fieldText, unquote, type Syntax } from '../syntax.ts';
 
 export const lowerAll = (nodes: readonly Syntax[], file: JavaFile): Node[] =>
   nodes.map((node) => lowerExpression(node, file));

@@ -1,9 +1,9 @@
 /** The symbol tables of a Java file. */
-import type { SourceContext } from '../files.js';
-import type { Tree } from '../tree.js';
-import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
-import { CLIENT, CONNECTION_CALLBACKS } from './clients.js';
-import type { Imported } from './imports.js';
+import type { SourceContext } from '../files.ts';
+import type { Tree } from '../tree.ts';
+import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
+import { CLIENT, CONNECTION_CALLBACKS } from './clients.ts';
+import type { Imported } from './imports.ts';
 
 export interface JavaFile {
   readonly tree: Tree;

@@ -1,9 +1,9 @@
 /** Resolves the project classes that a Java file references. */
-import { foldersAbove, join } from '../../workspace/files.js';
-import { listNeighbours, type SourceLocation } from '../files.js';
-import { CLASSES } from './file.js';
-import { field, childrenOf, type Syntax } from '../syntax.js';
-import { lazy } from '../../support/once.js';
+import { foldersAbove, join } from '../../workspace/files.ts';
+import { listNeighbours, type SourceLocation } from '../files.ts';
+import { CLASSES } from './file.ts';
+import { field, childrenOf, type Syntax } from '../syntax.ts';
+import { lazy } from '../../support/once.ts';
 
 export interface Imported {
   /** Path relative to the importing file. */

@@ -1,11 +1,11 @@
 /** Models of Java's standard library and of common utilities. */
-import type { Node } from '../../support/types.js';
-import { isBoolean, lowerAssertedReply } from './assertions.js';
-import { lowerContainerCall } from './containers.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { type JavaFile } from './file.js';
-import { isDuration, toMilliseconds, unitIn } from './durations.js';
-import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
+import type { Node } from '../../support/types.ts';
+import { isBoolean, lowerAssertedReply } from './assertions.ts';
+import { lowerContainerCall } from './containers.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { type JavaFile } from './file.ts';
+import { isDuration, toMilliseconds, unitIn } from './durations.ts';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.ts';
 
 /** Conversions, lowered to their argument. */
 const CONVERSION =

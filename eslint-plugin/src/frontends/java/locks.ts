@@ -1,11 +1,11 @@
 /** Maps Redisson locks to the engine's lock library table. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
-import { asTarget } from '../tree.js';
-import { lowerCommand } from './commands.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { initializerOf, declaredType, type JavaFile } from './file.js';
-import { toMilliseconds, unitIn } from './durations.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.ts';
+import { asTarget } from '../tree.ts';
+import { lowerCommand } from './commands.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { initializerOf, declaredType, type JavaFile } from './file.ts';
+import { toMilliseconds, unitIn } from './durations.ts';
 
 /** The module name in that table. */
 export const REDISSON = 'org.redisson';

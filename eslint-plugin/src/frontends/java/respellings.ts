@@ -1,5 +1,5 @@
 /** Valid Java that tree-sitter-java cannot parse. */
-import { respell, toUpperCase, type Respelling } from '../respell.js';
+import { respell, toUpperCase, type Respelling } from '../respell.ts';
 
 export const RESPELLINGS: readonly Respelling[] = [
   // String @Nullable ... tags

@@ -1,10 +1,10 @@
 /** Lowers Java statements. */
-import type { Node } from '../../support/types.js';
-import { lowerCatchClauses } from '../catch-clauses.js';
-import { lowerAssertion } from './assertions.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { declaratorsOf, type JavaFile } from './file.js';
-import { field, fieldText, lowerJump, childrenOf, type Syntax } from '../syntax.js';
+import type { Node } from '../../support/types.ts';
+import { lowerCatchClauses } from '../catch-clauses.ts';
+import { lowerAssertion } from './assertions.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { declaratorsOf, type JavaFile } from './file.ts';
+import { field, fieldText, lowerJump, childrenOf, type Syntax } from '../syntax.ts';
 
 export const lowerStatements = (block: Syntax, file: JavaFile): Node[] =>
   childrenOf(block).flatMap((each) => lowerStatement(each, file));

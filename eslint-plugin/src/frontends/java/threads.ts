@@ -1,8 +1,8 @@
 /** Lowers the start of a lambda, or of a project's `Thread` or `Runnable` class, to a call that is not awaited. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
-import { lowerExpression } from './expressions.js';
-import { declaredType, initializerOf, plainType, type JavaFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.ts';
+import { lowerExpression } from './expressions.ts';
+import { declaredType, initializerOf, plainType, type JavaFile } from './file.ts';
 
 const EXECUTOR_METHOD = /^(?:execute|submit|runAsync|schedule(?:AtFixedRate|WithFixedDelay)?)$/;
 

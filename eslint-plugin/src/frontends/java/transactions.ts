@@ -1,8 +1,8 @@
 /** Lowers Spring and Lettuce transactions and pipelines, in which the client itself queues commands. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field, type Syntax } from '../syntax.js';
-import { lowerExpression } from './expressions.js';
-import { declaredType, initializerOf, type JavaFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, closest, field, type Syntax } from '../syntax.ts';
+import { lowerExpression } from './expressions.ts';
+import { declaredType, initializerOf, type JavaFile } from './file.ts';
 
 const OPENS = /[\n;{][ \t]*[\w.]+\.multi\(\);/g;
 

@@ -1,7 +1,7 @@
 /** ESLint's language for `.lua` files. Needs ESLint 9.7; older ones and oxlint know no languages and leave it alone. */
 import { parseLua } from 'lockproof-engine/lua';
-import { createLuaSourceCode, type LuaSourceCode } from './source-code.js';
-import { chunkOf, positionAt, type LuaChunk } from './tree.js';
+import { createLuaSourceCode, type LuaSourceCode } from './source-code.ts';
+import { chunkOf, positionAt, type LuaChunk } from './tree.ts';
 
 interface LuaFile {
   /** Without a byte order mark: ESLint takes it off. */

@@ -1,7 +1,7 @@
 /** A `.lua` file as ESLint handles it: text, tree, and the comments that configure rules. */
 import pluginKit from './plugin-kit.cjs';
-import { LINE_END, type Loc, type LuaChunk, type LuaComment } from './tree.js';
-import { lazy } from '../../support/once.js';
+import { LINE_END, type Loc, type LuaChunk, type LuaComment } from './tree.ts';
+import { lazy } from '../../support/once.ts';
 
 type Kit = ReturnType<typeof pluginKit.load>;
 type DisableDirective = InstanceType<Kit['Directive']>;

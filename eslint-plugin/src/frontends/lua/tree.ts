@@ -1,6 +1,6 @@
 /** The tree of a `.lua` file that ESLint and rules see: one node, and the comments. */
 import { rangeOf, type lua } from 'lockproof-engine/lua';
-import type { TSESTree } from '../../support/types.js';
+import type { TSESTree } from '../../support/types.ts';
 
 export type Loc = TSESTree.SourceLocation;
 

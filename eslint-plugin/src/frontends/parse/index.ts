@@ -1,10 +1,10 @@
 /** Turns the text of a file in any supported language into a linked tree. */
-import { JAVASCRIPT, type Traits } from '../traits.js';
-import type { Calls, Program, SourceCode } from '../../support/types.js';
-import type { FileStore } from '../../workspace/store.js';
-import { extractScripts, isComponent } from './components.js';
-import { LineMap } from './lines.js';
-import { createSourceCode, linkTree } from './source-code.js';
+import { JAVASCRIPT, type Traits } from '../traits.ts';
+import type { Calls, Program, SourceCode } from '../../support/types.ts';
+import type { FileStore } from '../../workspace/store.ts';
+import { extractScripts, isComponent } from './components.ts';
+import { LineMap } from './lines.ts';
+import { createSourceCode, linkTree } from './source-code.ts';
 
 /** Returns ESTree with `range` and `comments`. A syntax error is thrown with its `lineNumber`. */
 export type Parse = (text: string, path: string) => Program;

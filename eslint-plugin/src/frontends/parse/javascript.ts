@@ -1,12 +1,12 @@
 /** Parses JavaScript and TypeScript with oxc, accepting the dialects that projects really contain. */
 import type { ParseResult, ParserOptions } from 'oxc-parser';
-import { lazy } from '../../support/once.js';
-import type { Text } from '../../support/text.js';
-import type { Program } from '../../support/types.js';
-import { HeapError, ParseError } from '../../workspace/errors.js';
+import { lazy } from '../../support/once.ts';
+import type { Text } from '../../support/text.ts';
+import type { Program } from '../../support/types.ts';
+import { HeapError, ParseError } from '../../workspace/errors.ts';
 import vendor from '../../support/vendor.cjs';
-import { exceedsHeap, isTooDeep } from './limits.js';
-import { LineMap } from './lines.js';
+import { exceedsHeap, isTooDeep } from './limits.ts';
+import { LineMap } from './lines.ts';
 
 class ParserLoadError extends Error {
   /** The message in both languages. */

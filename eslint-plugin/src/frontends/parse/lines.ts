@@ -1,5 +1,5 @@
 /** Converts offsets to lines and columns as ESLint counts them: lines from 1, columns from 0. */
-import type { Range, TSESTree } from '../../support/types.js';
+import type { Range, TSESTree } from '../../support/types.ts';
 
 /** Lines and columns start at 1. `range` holds UTF-16 offsets into the decoded text, without its byte order mark. */
 export interface Location {

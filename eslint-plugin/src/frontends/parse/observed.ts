@@ -13,14 +13,14 @@
 import { collect, markRead, untracked, type Read } from 'lockproof-engine/reads';
 import { registerScan, scanObservers, type ScanObserver } from 'lockproof-engine/scans';
 import { ancestorsOf, boundNames, isFunction, isOfType, unwrapExpression } from 'lockproof-engine/syntax';
-import { addTo, getOrInsert } from '../../support/groups.js';
-import { lazy } from '../../support/once.js';
-import type { Node, Program, SourceCode, Variable } from '../../support/types.js';
-import { walk } from '../../support/walk.js';
-import { flatten, inputOfFact, positionsIn } from '../../workspace/inputs.js';
-import type { ParsedFile } from './index.js';
-import { PROGRAM, type Parts } from './parts.js';
-import { loadVisitorKeys } from './source-code.js';
+import { addTo, getOrInsert } from '../../support/groups.ts';
+import { lazy } from '../../support/once.ts';
+import type { Node, Program, SourceCode, Variable } from '../../support/types.ts';
+import { walk } from '../../support/walk.ts';
+import { flatten, inputOfFact, positionsIn } from '../../workspace/inputs.ts';
+import type { ParsedFile } from './index.ts';
+import { PROGRAM, type Parts } from './parts.ts';
+import { loadVisitorKeys } from './source-code.ts';
 
 const inputOfPart = (path: string, part: string): string => inputOfFact(path, `tree ${part}`);
 

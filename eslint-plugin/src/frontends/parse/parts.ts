@@ -3,7 +3,7 @@
  * which is all the rest. A part is named after the declarations around it, so its name survives edits elsewhere in the file.
  */
 import { isOfType, propertyName } from 'lockproof-engine/syntax';
-import type { Node, SourceCode, TSESTree } from '../../support/types.js';
+import type { Node, SourceCode, TSESTree } from '../../support/types.ts';
 
 export interface Parts {
   /** The outermost blocks, in source order. */

@@ -1,11 +1,11 @@
 /** The part of ESLint's `SourceCode` that rules and fixes use. Scopes, tokens and lines are computed on demand. */
 import { untracked } from 'lockproof-engine/reads';
-import { lazy } from '../../support/once.js';
-import { walk } from '../../support/walk.js';
-import type { Calls, Node, Program, Range, Scope, SourceCode, TSESTree } from '../../support/types.js';
+import { lazy } from '../../support/once.ts';
+import { walk } from '../../support/walk.ts';
+import type { Calls, Node, Program, Range, Scope, SourceCode, TSESTree } from '../../support/types.ts';
 import vendor from '../../support/vendor.cjs';
-import { countLeading, LazyLocation, LINE_BREAK, LineMap } from './lines.js';
-import { tokenize } from './tokens.js';
+import { countLeading, LazyLocation, LINE_BREAK, LineMap } from './lines.ts';
+import { tokenize } from './tokens.ts';
 
 type Token = TSESTree.Token;
 type Filter = (token: Token) => boolean;

@@ -1,7 +1,7 @@
 /** Derives tokens from a tree, for parsers that return none. Only fixes need them. */
-import { walk } from '../../support/walk.js';
-import type { Node, Range, SourceCode, TSESTree } from '../../support/types.js';
-import { LazyLocation, type LineMap } from './lines.js';
+import { walk } from '../../support/walk.ts';
+import type { Node, Range, SourceCode, TSESTree } from '../../support/types.ts';
+import { LazyLocation, type LineMap } from './lines.ts';
 
 /** What is left between the leaves of a tree. `>>` is split, as it is at the end of nested type arguments. */
 const WORD_OR_PUNCTUATOR =

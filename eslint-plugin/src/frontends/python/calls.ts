@@ -1,14 +1,14 @@
 /** Lowers Python calls: Redis commands first, then modelled functions, then ordinary calls. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
-import { asTarget } from '../tree.js';
-import { lowerCommand } from './commands.js';
-import { lowerExpression } from './expressions.js';
-import { argumentValue, calleeOf, effectiveArguments, isClient, lastName, type PythonFile } from './file.js';
-import { lowerKnownCall, PURE_CALL } from './known-functions.js';
-import { lowerLibraryCall, toMilliseconds } from './locks.js';
-import type { Signature } from './outline.js';
-import { isRelevant } from './unrelated.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.ts';
+import { asTarget } from '../tree.ts';
+import { lowerCommand } from './commands.ts';
+import { lowerExpression } from './expressions.ts';
+import { argumentValue, calleeOf, effectiveArguments, isClient, lastName, type PythonFile } from './file.ts';
+import { lowerKnownCall, PURE_CALL } from './known-functions.ts';
+import { lowerLibraryCall, toMilliseconds } from './locks.ts';
+import type { Signature } from './outline.ts';
+import { isRelevant } from './unrelated.ts';
 
 export function lowerCall(node: Syntax, file: PythonFile): Node {
   const { tree, outline, owner } = file;

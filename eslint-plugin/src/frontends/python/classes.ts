@@ -1,11 +1,11 @@
 /** Lowers Python classes. */
-import type { Node } from '../../support/types.js';
-import { field, childrenOf, fieldText, type Syntax } from '../syntax.js';
-import { asTarget } from '../tree.js';
-import { lowerExpression } from './expressions.js';
-import { lastName, type PythonClass, type PythonFile } from './file.js';
-import { lowerFunction } from './functions.js';
-import { classNode, fieldNode, methodNode, syncMethodNode } from '../declarations.js';
+import type { Node } from '../../support/types.ts';
+import { field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
+import { asTarget } from '../tree.ts';
+import { lowerExpression } from './expressions.ts';
+import { lastName, type PythonClass, type PythonFile } from './file.ts';
+import { lowerFunction } from './functions.ts';
+import { classNode, fieldNode, methodNode, syncMethodNode } from '../declarations.ts';
 
 interface Member {
   readonly at: Syntax;

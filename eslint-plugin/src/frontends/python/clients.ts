@@ -1,5 +1,5 @@
 /** Method tables for redis-py, aioredis, Django's cache and django-redis. */
-import type { LoweredName } from '../commands.js';
+import type { LoweredName } from '../commands.ts';
 
 /** A parameter name, a literal keyword, or an option that is sent with a value or as a flag. */
 export type Part =

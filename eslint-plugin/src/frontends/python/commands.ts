@@ -1,6 +1,6 @@
 /** Lowers client calls to the Redis commands that they send. */
-import type { Node } from '../../support/types.js';
-import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
+import type { Node } from '../../support/types.ts';
+import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
 import {
   AWAITED,
   CACHE_SECONDS,
@@ -11,10 +11,10 @@ import {
   REDIS_NAME,
   type Command,
   type Part,
-} from './clients.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { calleeOf, effectiveArguments, isClient, lastName, lastValueOf, type PythonFile } from './file.js';
-import { lowerTransaction } from './transactions.js';
+} from './clients.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { calleeOf, effectiveArguments, isClient, lastName, lastValueOf, type PythonFile } from './file.ts';
+import { lowerTransaction } from './transactions.ts';
 
 const BY_NAME = /^(?:keyword_argument|dictionary_splat)$/;
 

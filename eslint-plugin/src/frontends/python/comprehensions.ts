@@ -1,9 +1,9 @@
 /** Lowers comprehensions and generator expressions to loops that fill a list. */
-import type { Node } from '../../support/types.js';
-import { childrenOf, field, type Syntax } from '../syntax.js';
-import { lowerExpression, lowerTarget } from './expressions.js';
-import type { PythonFile } from './file.js';
-import { isRelevant } from './unrelated.js';
+import type { Node } from '../../support/types.ts';
+import { childrenOf, field, type Syntax } from '../syntax.ts';
+import { lowerExpression, lowerTarget } from './expressions.ts';
+import type { PythonFile } from './file.ts';
+import { isRelevant } from './unrelated.ts';
 
 export function lowerComprehension(node: Syntax, file: PythonFile): Node {
   const { tree } = file;

@@ -1,11 +1,11 @@
 /** Lowers `with` statements. */
-import type { Node } from '../../support/types.js';
-import { field, childrenOf, type Syntax } from '../syntax.js';
-import { applyAtomic, startsTransaction } from './database.js';
-import { lowerExpression, lowerTarget } from './expressions.js';
-import { calleeOf, lastName, type PythonFile } from './file.js';
-import { holdsLock } from './locks.js';
-import { lowerStatements } from './statements.js';
+import type { Node } from '../../support/types.ts';
+import { field, childrenOf, type Syntax } from '../syntax.ts';
+import { applyAtomic, startsTransaction } from './database.ts';
+import { lowerExpression, lowerTarget } from './expressions.ts';
+import { calleeOf, lastName, type PythonFile } from './file.ts';
+import { holdsLock } from './locks.ts';
+import { lowerStatements } from './statements.ts';
 
 export function lowerWith(node: Syntax, file: PythonFile): Node[] {
   const body = field(node, 'body') ?? node;

@@ -1,8 +1,8 @@
 /** Database transactions of Django and SQLAlchemy. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../support/types.js';
-import { inTransaction } from '../database.js';
-import type { Tree } from '../tree.js';
+import type { Node } from '../../support/types.ts';
+import { inTransaction } from '../database.ts';
+import type { Tree } from '../tree.ts';
 
 export const startsTransaction = ({ text }: Syntax): boolean =>
   /^@?(?:[\w.]+\.)?atomic(?:\(|\s*$)|\.begin\(\)$/.test(text);

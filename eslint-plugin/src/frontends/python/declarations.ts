@@ -1,13 +1,13 @@
 /** Lowers the top level of a Python file. */
-import type { Node } from '../../support/types.js';
-import { field, childrenOf, type Syntax } from '../syntax.js';
-import type { SourceContext } from '../files.js';
-import { startOf, type Tree } from '../tree.js';
-import { indexFile } from './file.js';
-import { importsOf } from './imports.js';
-import { LOCKS } from './locks.js';
-import { lowerStatement } from './statements.js';
-import { exportNode, importNode } from '../declarations.js';
+import type { Node } from '../../support/types.ts';
+import { field, childrenOf, type Syntax } from '../syntax.ts';
+import type { SourceContext } from '../files.ts';
+import { startOf, type Tree } from '../tree.ts';
+import { indexFile } from './file.ts';
+import { importsOf } from './imports.ts';
+import { LOCKS } from './locks.ts';
+import { lowerStatement } from './statements.ts';
+import { exportNode, importNode } from '../declarations.ts';
 
 export function lowerPython(root: Syntax, tree: Tree, context: SourceContext): Node[] {
   const imports = importsOf(root, tree, context);

@@ -1,15 +1,15 @@
 /** Lowers Python expressions. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
-import { asTarget } from '../tree.js';
-import { lowerCall } from './calls.js';
-import { lowerComprehension } from './comprehensions.js';
-import type { PythonFile } from './file.js';
-import { lowerParameters } from './functions.js';
-import { keyOfLock } from './locks.js';
-import { isSetReply } from './replies.js';
-import { lowerString } from './strings.js';
-import { lowerCondition } from './truthiness.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
+import { asTarget } from '../tree.ts';
+import { lowerCall } from './calls.ts';
+import { lowerComprehension } from './comprehensions.ts';
+import type { PythonFile } from './file.ts';
+import { lowerParameters } from './functions.ts';
+import { keyOfLock } from './locks.ts';
+import { isSetReply } from './replies.ts';
+import { lowerString } from './strings.ts';
+import { lowerCondition } from './truthiness.ts';
 
 export const lowerAll = (nodes: readonly Syntax[], file: PythonFile): Node[] =>
   nodes.map((node) => lowerExpression(node, file));

@@ -1,11 +1,11 @@
 /** The symbol tables of a Python file. */
-import type { SourceContext } from '../files.js';
-import type { Tree } from '../tree.js';
-import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
-import { CLIENT, SCRIPT_ASSIGNMENT, REDIS_ONLY_CALL } from './clients.js';
-import { findUnrelatedFunctions } from './unrelated.js';
-import type { Imports } from './imports.js';
-import { outlineOf, type Outline } from './outline.js';
+import type { SourceContext } from '../files.ts';
+import type { Tree } from '../tree.ts';
+import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
+import { CLIENT, SCRIPT_ASSIGNMENT, REDIS_ONLY_CALL } from './clients.ts';
+import { findUnrelatedFunctions } from './unrelated.ts';
+import type { Imports } from './imports.ts';
+import { outlineOf, type Outline } from './outline.ts';
 
 export interface PythonFile {
   readonly tree: Tree;

@@ -1,11 +1,11 @@
 /** Lowers Python functions. */
-import type { Node } from '../../support/types.js';
-import { childrenOf, closest, field, type Syntax } from '../syntax.js';
-import { startOf, type Span, type Tree } from '../tree.js';
-import { applyAtomic } from './database.js';
-import { lowerExpression } from './expressions.js';
-import type { PythonFile } from './file.js';
-import { lowerStatements } from './statements.js';
+import type { Node } from '../../support/types.ts';
+import { childrenOf, closest, field, type Syntax } from '../syntax.ts';
+import { startOf, type Span, type Tree } from '../tree.ts';
+import { applyAtomic } from './database.ts';
+import { lowerExpression } from './expressions.ts';
+import type { PythonFile } from './file.ts';
+import { lowerStatements } from './statements.ts';
 
 const RECEIVER = /^(?:self|cls|mcs)$/;
 

@@ -1,15 +1,15 @@
 /** Resolves and lowers Python imports. */
 import { relative, sep } from 'node:path';
 import { memoizeByName } from 'lockproof-engine/memoize';
-import type { Node } from '../../support/types.js';
-import { foldersAbove } from '../../workspace/files.js';
-import { MAX_CACHED_TEXTS, type SourceLocation } from '../files.js';
-import type { Tree } from '../tree.js';
-import { field, type Syntax } from '../syntax.js';
-import { CLIENT_PACKAGE } from './clients.js';
-import { outlineOf, type Outline } from './outline.js';
-import { importNode } from '../declarations.js';
-import { getOrInsert } from '../../support/groups.js';
+import type { Node } from '../../support/types.ts';
+import { foldersAbove } from '../../workspace/files.ts';
+import { MAX_CACHED_TEXTS, type SourceLocation } from '../files.ts';
+import type { Tree } from '../tree.ts';
+import { field, type Syntax } from '../syntax.ts';
+import { CLIENT_PACKAGE } from './clients.ts';
+import { outlineOf, type Outline } from './outline.ts';
+import { importNode } from '../declarations.ts';
+import { getOrInsert } from '../../support/groups.ts';
 
 export interface Imports {
   readonly declarations: readonly Node[];

@@ -1,11 +1,11 @@
 /** Models of Python's standard library and of common packages. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
-import { isQuery } from './database.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { argumentValue, isClient, lastValueOf, type PythonFile } from './file.js';
-import { holdsLock, toMilliseconds } from './locks.js';
-import { isSetReply } from './replies.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.ts';
+import { isQuery } from './database.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { argumentValue, isClient, lastValueOf, type PythonFile } from './file.ts';
+import { holdsLock, toMilliseconds } from './locks.ts';
+import { isSetReply } from './replies.ts';
 
 /** Conversions and awaiting wrappers, lowered to their argument. */
 const CONVERSION =

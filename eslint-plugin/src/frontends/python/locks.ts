@@ -1,12 +1,12 @@
 /** Maps redis-py's `client.lock(name, timeout=8)` to the engine's lock library table. */
-import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
-import { asTarget } from '../tree.js';
-import { OTHER_LOCKS, REDIS_NAME } from './clients.js';
-import { argumentFor } from './commands.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { calleeOf, isClient, lastValueOf, type PythonFile } from './file.js';
-import { valuesOf } from './replies.js';
+import type { Node } from '../../support/types.ts';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.ts';
+import { asTarget } from '../tree.ts';
+import { OTHER_LOCKS, REDIS_NAME } from './clients.ts';
+import { argumentFor } from './commands.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { calleeOf, isClient, lastValueOf, type PythonFile } from './file.ts';
+import { valuesOf } from './replies.ts';
 
 /** The module name in that table. */
 export const LOCKS = 'redis-py/lock';

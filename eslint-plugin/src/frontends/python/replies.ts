@@ -9,8 +9,8 @@ import {
   childrenOf,
   fieldText,
   type Syntax,
-} from '../syntax.js';
-import { CLIENT_CONSTRUCTOR } from './clients.js';
+} from '../syntax.ts';
+import { CLIENT_CONSTRUCTOR } from './clients.ts';
 
 const FUNCTION = ['function_definition'];
 const WRAPS = /^(?:await|parenthesized_expression)$/;

@@ -1,5 +1,5 @@
 /** Valid Python that tree-sitter-python cannot parse. */
-import { blank, respell, STRING, type Respelling } from '../respell.js';
+import { blank, respell, STRING, type Respelling } from '../respell.ts';
 
 /** A line break with the comment before it and the indentation after it. */
 const LINE_BREAK = /(?:#[^\n]*|\r)?\n[ \t]*/;

@@ -1,15 +1,15 @@
 /** Lowers Python statements. */
-import type { Node } from '../../support/types.js';
-import { lowerCatchClauses, type CatchClause } from '../catch-clauses.js';
-import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
-import { syntaxErrorAt } from '../syntax-errors.js';
-import { lowerClass } from './classes.js';
-import { synthesizeWithBlock, lowerWith } from './contexts.js';
-import { lowerExpression, lowerTarget } from './expressions.js';
-import type { PythonFile } from './file.js';
-import { captureDefaults, lowerFunction } from './functions.js';
-import { neverReturns } from './known-functions.js';
-import { lowerCondition } from './truthiness.js';
+import type { Node } from '../../support/types.ts';
+import { lowerCatchClauses, type CatchClause } from '../catch-clauses.ts';
+import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
+import { syntaxErrorAt } from '../syntax-errors.ts';
+import { lowerClass } from './classes.ts';
+import { synthesizeWithBlock, lowerWith } from './contexts.ts';
+import { lowerExpression, lowerTarget } from './expressions.ts';
+import type { PythonFile } from './file.ts';
+import { captureDefaults, lowerFunction } from './functions.ts';
+import { neverReturns } from './known-functions.ts';
+import { lowerCondition } from './truthiness.ts';
 
 export const lowerStatements = (block: Syntax, file: PythonFile): Node[] =>
   childrenOf(block).flatMap((each) => lowerStatement(each, file));

@@ -1,8 +1,8 @@
 /** Lowers Python strings and f-strings. */
-import type { Node } from '../../support/types.js';
-import { childrenOf, field, type Syntax } from '../syntax.js';
-import { lowerExpression } from './expressions.js';
-import type { PythonFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { childrenOf, field, type Syntax } from '../syntax.ts';
+import { lowerExpression } from './expressions.ts';
+import type { PythonFile } from './file.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', '\n': '' };
 

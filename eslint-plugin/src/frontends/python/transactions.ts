@@ -1,8 +1,8 @@
 /** Lowers redis-py pipelines, which are transactions by default and can watch keys. */
-import type { Node } from '../../support/types.js';
-import { field, type Syntax } from '../syntax.js';
-import { lowerAll, lowerExpression } from './expressions.js';
-import { effectiveArguments, type PythonFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { field, type Syntax } from '../syntax.ts';
+import { lowerAll, lowerExpression } from './expressions.ts';
+import { effectiveArguments, type PythonFile } from './file.ts';
 
 const isPlain = (arg: Syntax): boolean => /^(?:transaction\s*=\s*)?False$/.test(arg.text);
 

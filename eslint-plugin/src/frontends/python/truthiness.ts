@@ -1,8 +1,8 @@
 /** Python truthiness, where it differs from JavaScript's. */
-import type { Node } from '../../support/types.js';
-import { closest, field, childrenOf, type Syntax } from '../syntax.js';
-import { lowerExpression } from './expressions.js';
-import { lastName, lastValueOf, type PythonFile } from './file.js';
+import type { Node } from '../../support/types.ts';
+import { closest, field, childrenOf, type Syntax } from '../syntax.ts';
+import { lowerExpression } from './expressions.ts';
+import { lastName, lastValueOf, type PythonFile } from './file.ts';
 
 const RETURNS_EMPTY = /\b(?:return|else) (?:\[\]|\{\})/;
 

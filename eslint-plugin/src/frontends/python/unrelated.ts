@@ -1,7 +1,7 @@
 /** Finds functions unrelated to locks. They make up most of a large file and are lowered as opaque work. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import { field, childrenOf, fieldText, type Syntax } from '../syntax.js';
-import { REDIS_NAME } from './clients.js';
+import { field, childrenOf, fieldText, type Syntax } from '../syntax.ts';
+import { REDIS_NAME } from './clients.ts';
 
 const COMMAND_CALL = /\bnx\b|setnx|\.(?:delete|expire|eval|incr|exists|acquire|release)\w*\(/;
 

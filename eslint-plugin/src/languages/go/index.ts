@@ -1,9 +1,9 @@
 /** The Go frontend. */
 import type { Linter } from 'eslint';
-import { createGoDialect } from '../../fixes/tree-sitter/go/index.js';
-import { loadParser, type Frontend } from '../parser.js';
-import { lowerGo } from '../../frontends/go/declarations.js';
-import { RESPELLINGS } from '../../frontends/go/respellings.js';
+import { createGoDialect } from '../../fixes/tree-sitter/go/index.ts';
+import { loadParser, type Frontend } from '../parser.ts';
+import { lowerGo } from '../../frontends/go/declarations.ts';
+import { RESPELLINGS } from '../../frontends/go/respellings.ts';
 
 const go: Frontend = {
   name: 'go',

@@ -1,9 +1,9 @@
 /** The Java frontend. */
 import type { Linter } from 'eslint';
-import { createJavaDialect } from '../../fixes/tree-sitter/java/index.js';
-import { loadParser, type Frontend } from '../parser.js';
-import { lowerJava } from '../../frontends/java/declarations.js';
-import { RESPELLINGS } from '../../frontends/java/respellings.js';
+import { createJavaDialect } from '../../fixes/tree-sitter/java/index.ts';
+import { loadParser, type Frontend } from '../parser.ts';
+import { lowerJava } from '../../frontends/java/declarations.ts';
+import { RESPELLINGS } from '../../frontends/java/respellings.ts';
 
 const java: Frontend = {
   name: 'java',

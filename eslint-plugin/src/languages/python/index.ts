@@ -1,10 +1,10 @@
 /** The Python frontend. */
 import type { Linter } from 'eslint';
-import { createPythonDialect } from '../../fixes/tree-sitter/python/index.js';
-import { loadParser, type Frontend } from '../parser.js';
-import { lowerPython } from '../../frontends/python/declarations.js';
-import { comparesBytes } from '../../frontends/python/replies.js';
-import { RESPELLINGS } from '../../frontends/python/respellings.js';
+import { createPythonDialect } from '../../fixes/tree-sitter/python/index.ts';
+import { loadParser, type Frontend } from '../parser.ts';
+import { lowerPython } from '../../frontends/python/declarations.ts';
+import { comparesBytes } from '../../frontends/python/replies.ts';
+import { RESPELLINGS } from '../../frontends/python/respellings.ts';
 
 const python: Frontend = {
   name: 'python',

@@ -25,17 +25,17 @@ import {
   textWithHoles,
   unwrap,
   wrapped,
-} from '../../semantic/syntax/ast.js';
-import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/effects/built-ins.js';
-import { functionsAmong, isEmptyValue, targetOf, valuesOf } from '../../semantic/resolution/definitions.js';
-import { asParameter, chainedCall, resultsOf } from '../../semantic/syntax/functions.js';
-import { isLogCall, isNamedAsLog } from '../../semantic/effects/logging.js';
-import { PROJECT, WITHOUT_CALLERS } from '../../semantic/reach.js';
-import { holderOf } from '../../semantic/flow/reply-uses.js';
-import { fileOf, importsReach, trySearch } from '../../semantic/sources.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.js';
+} from '../../semantic/syntax/ast.ts';
+import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/effects/built-ins.ts';
+import { functionsAmong, isEmptyValue, targetOf, valuesOf } from '../../semantic/resolution/definitions.ts';
+import { asParameter, chainedCall, resultsOf } from '../../semantic/syntax/functions.ts';
+import { isLogCall, isNamedAsLog } from '../../semantic/effects/logging.ts';
+import { PROJECT, WITHOUT_CALLERS } from '../../semantic/reach.ts';
+import { holderOf } from '../../semantic/flow/reply-uses.ts';
+import { fileOf, importsReach, trySearch } from '../../semantic/sources.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import { bindingOf, readsOf } from '../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.ts';
 
 export type Call = CallExpression | TSESTree.TaggedTemplateExpression;
 

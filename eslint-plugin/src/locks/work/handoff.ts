@@ -1,10 +1,10 @@
 /** Work that outlives the function which acquired the lock: `return work().finally(release)` and `void workAndRelease()`. */
 import type { TracedWork } from 'lockproof-engine';
 import { isPromiseMethod } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, functionOf } from '../../semantic/syntax/ast.js';
-import { nodesIn } from '../../semantic/sources.js';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { findConsumer } from './calls.js';
+import { calledOn, calleeName, functionOf } from '../../semantic/syntax/ast.ts';
+import { nodesIn } from '../../semantic/sources.ts';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { findConsumer } from './calls.ts';
 
 /** The functions that a search has entered. They may call each other. */
 type Visited = Set<FunctionNode>;

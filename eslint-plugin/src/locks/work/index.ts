@@ -7,14 +7,14 @@ import {
   type HeldKey,
 } from 'lockproof-engine';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { sourceOf } from '../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
-import { closureOf, distinct, groupBy } from '../../support/groups.js';
-import { once } from '../../support/once.js';
-import type { CallExpression, Node, Variable } from '../../support/types.js';
-import type { FileLock, Locks } from '../index.js';
-import { isAwaitedBy, settlesAfter } from './handoff.js';
-import { WorkOutliner, type Outline } from './outline.js';
+import { sourceOf } from '../../semantic/sources.ts';
+import { bindingOf, readsOf } from '../../semantic/syntax/variables.ts';
+import { closureOf, distinct, groupBy } from '../../support/groups.ts';
+import { once } from '../../support/once.ts';
+import type { CallExpression, Node, Variable } from '../../support/types.ts';
+import type { FileLock, Locks } from '../index.ts';
+import { isAwaitedBy, settlesAfter } from './handoff.ts';
+import { WorkOutliner, type Outline } from './outline.ts';
 
 /** The code from an acquire to its release, in the function that has both. */
 export interface WorkSection {

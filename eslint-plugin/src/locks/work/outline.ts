@@ -11,15 +11,15 @@ import {
   isPromiseMethod,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, rootOf, unwrap } from '../../semantic/syntax/ast.js';
-import { runFlow } from '../../semantic/flow/forward.js';
-import { asParameter, parametersOf, patternOf } from '../../semantic/syntax/functions.js';
-import { outcomeAt } from '../../semantic/flow/reply-uses.js';
-import { nodesIn, textOf } from '../../semantic/sources.js';
-import { statementsIn } from '../../semantic/syntax/statements.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import { bindingOf } from '../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node, Variable } from '../../support/types.js';
+import { calleeName, functionOf, rootOf, unwrap } from '../../semantic/syntax/ast.ts';
+import { runFlow } from '../../semantic/flow/forward.ts';
+import { asParameter, parametersOf, patternOf } from '../../semantic/syntax/functions.ts';
+import { outcomeAt } from '../../semantic/flow/reply-uses.ts';
+import { nodesIn, textOf } from '../../semantic/sources.ts';
+import { statementsIn } from '../../semantic/syntax/statements.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import { bindingOf } from '../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node, Variable } from '../../support/types.ts';
 import {
   appliedBy,
   awaitsCallback,
@@ -39,8 +39,8 @@ import {
   mayHaveEffect,
   mayReturnPromise,
   type Call,
-} from './calls.js';
-import { findHandoff, listChain } from './handoff.js';
+} from './calls.ts';
+import { findHandoff, listChain } from './handoff.ts';
 
 export interface LateWrite {
   /** The write, or the call of a function that starts with one. */

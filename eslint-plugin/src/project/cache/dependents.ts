@@ -1,8 +1,8 @@
 /** Which files a change affects. The index names the candidates, and their summaries decide. */
-import { isScript, languageOfFile } from '../../workspace/languages.js';
-import type { Listing } from '../../workspace/walk.js';
-import type { Workspace } from '../../workspace/workspace.js';
-import type { FileSummary } from '../records/index.js';
+import { isScript, languageOfFile } from '../../workspace/languages.ts';
+import type { Listing } from '../../workspace/walk.ts';
+import type { Workspace } from '../../workspace/workspace.ts';
+import type { FileSummary } from '../records/index.ts';
 
 interface Change {
   /** The unchanged files that may be affected. */

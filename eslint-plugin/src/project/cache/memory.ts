@@ -1,9 +1,9 @@
 /** How many syntax trees and analyses a model keeps in memory. */
-import { readHeapLimit } from '../../frontends/parse/limits.js';
-import type { SourceFile } from '../../semantic/sources.js';
-import { Cache } from '../../workspace/cache.js';
-import type { Inputs } from '../../workspace/inputs.js';
-import type { OpenFile } from '../interfaces.js';
+import { readHeapLimit } from '../../frontends/parse/limits.ts';
+import type { SourceFile } from '../../semantic/sources.ts';
+import { Cache } from '../../workspace/cache.ts';
+import type { Inputs } from '../../workspace/inputs.ts';
+import type { OpenFile } from '../interfaces.ts';
 
 /** In characters of source. A tree takes about 40 bytes per character. */
 const TREE_CAPACITY = 2_500_000;

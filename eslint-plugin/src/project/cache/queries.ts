@@ -3,7 +3,7 @@
  * was read to find that: after an edit the query is answered again first, and an equal answer repeats nothing else.
  */
 import { untracked } from 'lockproof-engine/reads';
-import type { Model } from '../interfaces.js';
+import type { Model } from '../interfaces.ts';
 
 type Compute = (model: Model, ...values: string[]) => unknown;
 

@@ -2,9 +2,9 @@
  * Carries results to another process or thread, with everything that they have read. The receiver compares that with the disk as it
  * would after a change event, so stored results and those in memory are invalidated by the same code.
  */
-import { attempt } from '../../workspace/errors.js';
-import type { Workspace, WorkspaceState } from '../../workspace/workspace.js';
-import type { Model } from '../interfaces.js';
+import { attempt } from '../../workspace/errors.ts';
+import type { Workspace, WorkspaceState } from '../../workspace/workspace.ts';
+import type { Model } from '../interfaces.ts';
 
 interface Snapshot {
   readonly workspace: WorkspaceState;

@@ -1,13 +1,13 @@
 /** Connects a parsed file to its project, which is all that the semantic layer needs. */
 import { untracked } from 'lockproof-engine/reads';
-import type { ParsedFile } from '../../frontends/parse/index.js';
-import { collectFileFacts } from '../../semantic/redis/file.js';
-import { runSearch } from '../../semantic/searches.js';
-import { registerFile, type SourceFile, type Sources } from '../../semantic/sources.js';
-import { isScript } from '../../workspace/languages.js';
-import type { Model } from '../interfaces.js';
-import { lazyUntilChanged } from '../../workspace/cache.js';
-import { defineQuery, defineRepositoryQuery } from './queries.js';
+import type { ParsedFile } from '../../frontends/parse/index.ts';
+import { collectFileFacts } from '../../semantic/redis/file.ts';
+import { runSearch } from '../../semantic/searches.ts';
+import { registerFile, type SourceFile, type Sources } from '../../semantic/sources.ts';
+import { isScript } from '../../workspace/languages.ts';
+import type { Model } from '../interfaces.ts';
+import { lazyUntilChanged } from '../../workspace/cache.ts';
+import { defineQuery, defineRepositoryQuery } from './queries.ts';
 
 export function createSourceFile(model: Model, parsed: ParsedFile): SourceFile {
   const facts = lazyUntilChanged(model.workspace.inputs, () => collectFileFacts(file));

@@ -7,22 +7,22 @@ import {
   propertyName,
   rejectionHandlerOf,
 } from 'lockproof-engine/syntax';
-import { findErrorTest, findNameOfClientError, findOpenErrorTest, onlyLogs } from './premises/handlers.js';
-import { calleeName, functionOf, isCallOf, parentOf, wrapped } from '../../semantic/syntax/ast.js';
-import { isDropped } from '../../semantic/flow/reply-uses.js';
-import { targetOf, valuesOf } from '../../semantic/resolution/definitions.js';
+import { findErrorTest, findNameOfClientError, findOpenErrorTest, onlyLogs } from './premises/handlers.ts';
+import { calleeName, functionOf, isCallOf, parentOf, wrapped } from '../../semantic/syntax/ast.ts';
+import { isDropped } from '../../semantic/flow/reply-uses.ts';
+import { targetOf, valuesOf } from '../../semantic/resolution/definitions.ts';
 import {
   activationOf,
   chainedCall,
   isInvocation,
   parametersOf,
   patternOf,
-} from '../../semantic/syntax/functions.js';
-import { callersOf, isForeignCall } from '../../semantic/resolution/references.js';
-import { fileOf, hasNodeOfType } from '../../semantic/sources.js';
-import { readsOfName } from '../../semantic/syntax/variables.js';
-import type { Node, TSESTree } from '../../support/types.js';
-import { installedMajor } from '../../workspace/packages.js';
+} from '../../semantic/syntax/functions.ts';
+import { callersOf, isForeignCall } from '../../semantic/resolution/references.ts';
+import { fileOf, hasNodeOfType } from '../../semantic/sources.ts';
+import { readsOfName } from '../../semantic/syntax/variables.ts';
+import type { Node, TSESTree } from '../../support/types.ts';
+import { installedMajor } from '../../workspace/packages.ts';
 
 /** A handler that sees an error, the `allSettled` that makes it a result, or the place where its promise is dropped. */
 export interface ErrorStop {

@@ -1,20 +1,20 @@
 /** Collects what a fix needs to know about a lock: its uses, its requests, and whether its value can stay. */
 import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
-import type { FileLock } from '../../locks/index.js';
-import type { Reach } from '../../semantic/reach.js';
-import { fileOf } from '../../semantic/sources.js';
-import { getOrInsert } from '../../support/groups.js';
-import { once } from '../../support/once.js';
-import type { Node } from '../../support/types.js';
-import type { OpenFile } from '../interfaces.js';
-import { isTokenJudgedAtCallers } from '../helpers/token-callers.js';
-import type { Search } from './sites/callers.js';
-import { isPaired, listAcquiring, type Site } from './sites/index.js';
-import { perAcquisitionClass } from './sites/own-object.js';
-import { RouteRecord } from './sites/record.js';
-import { findRequests } from './sites/requests.js';
-import { outlivesRequest } from './sites/shared-state.js';
-import { findUses, type JavaScriptUse, type KeyUses } from './uses/index.js';
+import type { FileLock } from '../../locks/index.ts';
+import type { Reach } from '../../semantic/reach.ts';
+import { fileOf } from '../../semantic/sources.ts';
+import { getOrInsert } from '../../support/groups.ts';
+import { once } from '../../support/once.ts';
+import type { Node } from '../../support/types.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { isTokenJudgedAtCallers } from '../helpers/token-callers.ts';
+import type { Search } from './sites/callers.ts';
+import { isPaired, listAcquiring, type Site } from './sites/index.ts';
+import { perAcquisitionClass } from './sites/own-object.ts';
+import { RouteRecord } from './sites/record.ts';
+import { findRequests } from './sites/requests.ts';
+import { outlivesRequest } from './sites/shared-state.ts';
+import { findUses, type JavaScriptUse, type KeyUses } from './uses/index.ts';
 
 /** What is known about a lock before any finding is looked at. */
 export interface LockDescription {

@@ -5,18 +5,18 @@
  *     await unlock(key, orderId);      // cancel, in another request
  */
 import { contains } from 'lockproof-engine/syntax';
-import { listPatterns } from '../key-search/spellings.js';
-import { functionOf, functionsAround } from '../../semantic/syntax/ast.js';
-import { isEmptyValue } from '../../semantic/resolution/definitions.js';
-import { activationOf, type Invocation } from '../../semantic/syntax/functions.js';
-import { argumentFor, type Input } from '../../semantic/syntax/inputs.js';
-import { findForwardedInput, findTokenBranch } from '../../semantic/redis/optional-token.js';
-import { callersOf } from '../../semantic/resolution/references.js';
-import { outcomeAt } from '../../semantic/flow/reply-uses.js';
-import { fileOf } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
-import type { JavaScriptUse } from './uses/index.js';
-import { bounded } from '../../semantic/budget.js';
+import { listPatterns } from '../key-search/spellings.ts';
+import { functionOf, functionsAround } from '../../semantic/syntax/ast.ts';
+import { isEmptyValue } from '../../semantic/resolution/definitions.ts';
+import { activationOf, type Invocation } from '../../semantic/syntax/functions.ts';
+import { argumentFor, type Input } from '../../semantic/syntax/inputs.ts';
+import { findForwardedInput, findTokenBranch } from '../../semantic/redis/optional-token.ts';
+import { callersOf } from '../../semantic/resolution/references.ts';
+import { outcomeAt } from '../../semantic/flow/reply-uses.ts';
+import { fileOf } from '../../semantic/sources.ts';
+import type { Node } from '../../support/types.ts';
+import type { JavaScriptUse } from './uses/index.ts';
+import { bounded } from '../../semantic/budget.ts';
 
 /** An acquire may be wrapped this many times, as in `waitForLock` around `lock` around `store.set`. */
 const MAX_WRAPPERS = 3;

@@ -1,10 +1,10 @@
 /** The declarations and uses of a member within its class, which are all that a private one has. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, classOf } from '../../semantic/syntax/ast.js';
-import { patternOf } from '../../semantic/syntax/functions.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
-import { isPublished } from '../../workspace/manifests.js';
+import { calleeName, classOf } from '../../semantic/syntax/ast.ts';
+import { patternOf } from '../../semantic/syntax/functions.ts';
+import { fileOf, isTypeScript, nodesIn, sourceOf } from '../../semantic/sources.ts';
+import type { Node } from '../../support/types.ts';
+import { isPublished } from '../../workspace/manifests.ts';
 
 export const isPrivate = (member: Node): boolean =>
   ('accessibility' in member && member.accessibility === 'private') ||

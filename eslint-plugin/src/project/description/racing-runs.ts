@@ -9,15 +9,15 @@ import {
   type Sighting,
 } from 'lockproof-engine';
 import { contains, functionName } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../locks/index.js';
-import { functionsAround } from '../../semantic/syntax/ast.js';
-import { callersOf } from '../../semantic/resolution/references.js';
-import { fileOf, projectOf } from '../../semantic/sources.js';
-import { distinct, groupBy } from '../../support/groups.js';
-import type { Node } from '../../support/types.js';
-import type { OpenFile } from '../interfaces.js';
-import { findTracedUses, type JavaScriptUse } from './uses/index.js';
-import { withoutTokenBranches } from './uses/token-check.js';
+import type { FileLock } from '../../locks/index.ts';
+import { functionsAround } from '../../semantic/syntax/ast.ts';
+import { callersOf } from '../../semantic/resolution/references.ts';
+import { fileOf, projectOf } from '../../semantic/sources.ts';
+import { distinct, groupBy } from '../../support/groups.ts';
+import type { Node } from '../../support/types.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { findTracedUses, type JavaScriptUse } from './uses/index.ts';
+import { withoutTokenBranches } from './uses/token-check.ts';
 
 /** A run in which a lock lacks a token of its own, with the file that was analysed. */
 export interface RacingRun {

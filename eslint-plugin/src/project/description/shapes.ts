@@ -1,7 +1,7 @@
 /** The object types that a fix can give a further member: those of options and of handles. */
-import { instantiate, valuesOf } from '../../semantic/resolution/definitions.js';
-import { PROJECT } from '../../semantic/reach.js';
-import type { Node, TSESTree } from '../../support/types.js';
+import { instantiate, valuesOf } from '../../semantic/resolution/definitions.ts';
+import { PROJECT } from '../../semantic/reach.ts';
+import type { Node, TSESTree } from '../../support/types.ts';
 
 export type Shape = TSESTree.TSInterfaceBody | TSESTree.TSTypeLiteral;
 

@@ -1,5 +1,5 @@
 /** Reads calls from the text of a file that has not been parsed. They only select files for a run, and never decide a verdict. */
-import { OPEN_CALL } from '../../workspace/prefilter.js';
+import { OPEN_CALL } from '../../workspace/prefilter.ts';
 
 export interface TextCall {
   /** The name in front of the last dot: `this`, `locks`, or `()` for the result of a call. Empty for a function. */

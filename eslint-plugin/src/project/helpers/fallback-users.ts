@@ -7,28 +7,28 @@ import {
   type Command,
   type Sighting,
 } from 'lockproof-engine';
-import type { FileLock, Locks, TracedCommand } from '../../locks/index.js';
-import { functionOf, objectProperty, unwrap } from '../../semantic/syntax/ast.js';
-import { mayName } from '../../semantic/resolution/targets.js';
-import { valuesOf } from '../../semantic/resolution/definitions.js';
-import { isInvocation, type Invocation } from '../../semantic/syntax/functions.js';
+import type { FileLock, Locks, TracedCommand } from '../../locks/index.ts';
+import { functionOf, objectProperty, unwrap } from '../../semantic/syntax/ast.ts';
+import { mayName } from '../../semantic/resolution/targets.ts';
+import { valuesOf } from '../../semantic/resolution/definitions.ts';
+import { isInvocation, type Invocation } from '../../semantic/syntax/functions.ts';
 import { isForcedName, isSweepName } from 'lockproof-engine/vocabulary';
-import { argumentFor, type Input } from '../../semantic/syntax/inputs.js';
+import { argumentFor, type Input } from '../../semantic/syntax/inputs.ts';
 import {
   findForwardedInput,
   findOptionalToken,
   findTokenBranch,
-} from '../../semantic/redis/optional-token.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import { isPresenceAt } from '../../semantic/flow/reply-uses.js';
-import { fileOf, findFile, textOf } from '../../semantic/sources.js';
-import { hasType } from '../../semantic/types/infer.js';
-import type { Node } from '../../support/types.js';
-import { attemptOr } from '../../workspace/errors.js';
-import { isPublished } from '../../workspace/manifests.js';
-import type { OpenFile } from '../interfaces.js';
-import { isSentByHolders, type Releaser } from './sent-token.js';
-import { nodesOf, usesOf } from './uses.js';
+} from '../../semantic/redis/optional-token.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import { isPresenceAt } from '../../semantic/flow/reply-uses.ts';
+import { fileOf, findFile, textOf } from '../../semantic/sources.ts';
+import { hasType } from '../../semantic/types/infer.ts';
+import type { Node } from '../../support/types.ts';
+import { attemptOr } from '../../workspace/errors.ts';
+import { isPublished } from '../../workspace/manifests.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { isSentByHolders, type Releaser } from './sent-token.ts';
+import { nodesOf, usesOf } from './uses.ts';
 
 type Value = Command['args'][number];
 

@@ -8,11 +8,11 @@
  * The caller's text only selects it for a run. Whether the key is a lock is decided from that run.
  */
 import type { Helper } from 'lockproof-engine';
-import { escapeRegExp } from '../../support/regexp.js';
-import { maySetAndDelete } from '../../workspace/prefilter.js';
-import { defineFact } from '../../workspace/text-facts.js';
-import type { CallText } from './call-text.js';
-import type { Model } from '../interfaces.js';
+import { escapeRegExp } from '../../support/regexp.ts';
+import { maySetAndDelete } from '../../workspace/prefilter.ts';
+import { defineFact } from '../../workspace/text-facts.ts';
+import type { CallText } from './call-text.ts';
+import type { Model } from '../interfaces.ts';
 
 const SETS_AND_DELETES = defineFact('setsAndDeletes', maySetAndDelete);
 

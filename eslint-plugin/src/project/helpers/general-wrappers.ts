@@ -1,17 +1,17 @@
 /** A general wrapper such as `setNx(key, value)` has no key of its own. If all its callers are known, their records stand for it. */
 import { blameSite } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
-import type { FileLock, Locks } from '../../locks/index.js';
-import { commandName } from '../../semantic/redis/commands.js';
-import { findFile, spanOf } from '../../semantic/sources.js';
-import { functionsAround } from '../../semantic/syntax/ast.js';
-import { calledAs } from '../../semantic/syntax/place.js';
-import type { Node, Span } from '../../support/types.js';
-import { attemptOr } from '../../workspace/errors.js';
-import { defineQuery } from '../cache/queries.js';
-import { modelOf } from '../cache/source-file.js';
-import type { OpenFile } from '../interfaces.js';
-import { usesOf } from './uses.js';
+import type { FileLock, Locks } from '../../locks/index.ts';
+import { commandName } from '../../semantic/redis/commands.ts';
+import { findFile, spanOf } from '../../semantic/sources.ts';
+import { functionsAround } from '../../semantic/syntax/ast.ts';
+import { calledAs } from '../../semantic/syntax/place.ts';
+import type { Node, Span } from '../../support/types.ts';
+import { attemptOr } from '../../workspace/errors.ts';
+import { defineQuery } from '../cache/queries.ts';
+import { modelOf } from '../cache/source-file.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { usesOf } from './uses.ts';
 
 export function withoutGeneralWrappers(file: OpenFile, locks: Locks): Locks {
   if (file.language || !file.settings.imports) return locks;

@@ -5,16 +5,16 @@
  */
 import { listExportedHelpers, MAP_METHODS, type Helper, type SourceFile } from 'lockproof-engine';
 import { markRead, untracked } from 'lockproof-engine/reads';
-import { addTo, closureOf, distinct } from '../../support/groups.js';
-import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import { containsWords } from '../../workspace/words.js';
-import { findAnnotation } from '../../semantic/syntax/annotations.js';
-import { isScript } from '../../workspace/languages.js';
-import type { Helpers, Model } from '../interfaces.js';
-import { LAYOUT } from '../../workspace/store.js';
-import { inputOfFact } from '../../workspace/inputs.js';
-import { IMPORTS } from '../../workspace/workspace.js';
+import { addTo, closureOf, distinct } from '../../support/groups.ts';
+import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import { containsWords } from '../../workspace/words.ts';
+import { findAnnotation } from '../../semantic/syntax/annotations.ts';
+import { isScript } from '../../workspace/languages.ts';
+import type { Helpers, Model } from '../interfaces.ts';
+import { LAYOUT } from '../../workspace/store.ts';
+import { inputOfFact } from '../../workspace/inputs.ts';
+import { IMPORTS } from '../../workspace/workspace.ts';
 
 /** Stands for a module's helpers. It lists the module among a result's dependencies, without tying the result to its whole text. */
 const helpersIn = (path: string): string => inputOfFact(path, '<helpers>');

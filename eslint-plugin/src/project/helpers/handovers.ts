@@ -1,10 +1,10 @@
 /** A helper's own file cannot tell a `return` that leaks the lock from one that hands it over. The runs of its callers can. */
 import { listHandovers } from 'lockproof-engine';
 import { functionAround } from 'lockproof-engine/syntax';
-import { locate } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
-import type { OpenFile } from '../interfaces.js';
-import { listUserFiles } from './uses.js';
+import { locate } from '../../semantic/sources.ts';
+import type { Node } from '../../support/types.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { listUserFiles } from './uses.ts';
 
 /** By the offset of a `return` that keeps a lock: for each run of another file that takes it, whether that run releases the lock. */
 export function findReleasesByCallers(file: OpenFile): Map<number, boolean[]> {

@@ -1,17 +1,17 @@
 /** A helper has one finding, however many locks it makes wrong. A baseline also needs those locks, or it would accept new ones. */
 import { hasTrait, isTokenDefect, localSite, type Command } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { FileLock, TracedCommand } from '../../locks/index.js';
-import { activationOf } from '../../semantic/syntax/functions.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import { locate, spanOf } from '../../semantic/sources.js';
-import { distinct, getOrInsert } from '../../support/groups.js';
-import type { Node } from '../../support/types.js';
-import { sparesFallback } from './fallback-users.js';
-import type { OpenFile } from '../interfaces.js';
-import { overlaps } from '../../support/spans.js';
-import type { Finding, HelperCall } from '../records/index.js';
-import { distinctByStack } from '../records/written.js';
+import type { FileLock, TracedCommand } from '../../locks/index.ts';
+import { activationOf } from '../../semantic/syntax/functions.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import { locate, spanOf } from '../../semantic/sources.ts';
+import { distinct, getOrInsert } from '../../support/groups.ts';
+import type { Node } from '../../support/types.ts';
+import { sparesFallback } from './fallback-users.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { Finding, HelperCall } from '../records/index.ts';
+import { distinctByStack } from '../records/written.ts';
 
 type Value = Command['args'][number];
 

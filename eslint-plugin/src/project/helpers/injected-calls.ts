@@ -16,8 +16,8 @@ import {
   memberDefinedBy,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { traceValue, type Flow } from '../../semantic/flow/trace.js';
-import { PROJECT } from '../../semantic/reach.js';
+import { traceValue, type Flow } from '../../semantic/flow/trace.ts';
+import { PROJECT } from '../../semantic/reach.ts';
 import {
   evaluateResult,
   functionsAmong,
@@ -26,18 +26,18 @@ import {
   targetOf,
   valuesOf,
   type Definition,
-} from '../../semantic/resolution/definitions.js';
-import { REGISTERS } from '../../semantic/resolution/injection.js';
-import { callersOf, isForeignCall } from '../../semantic/resolution/references.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import { nodesByName, searchPrograms } from '../../semantic/sources.js';
-import { calledOn, calleeName, isCallOf, stringValue } from '../../semantic/syntax/ast.js';
-import { chainedCall, invocationOf, patternOf } from '../../semantic/syntax/functions.js';
-import { bindingOf, readsOfName } from '../../semantic/syntax/variables.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import type { FunctionNode, Node } from '../../support/types.js';
-import type { TextFilter } from '../../workspace/source-index.js';
-import { matching } from '../../workspace/text-facts.js';
+} from '../../semantic/resolution/definitions.ts';
+import { REGISTERS } from '../../semantic/resolution/injection.ts';
+import { callersOf, isForeignCall } from '../../semantic/resolution/references.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import { nodesByName, searchPrograms } from '../../semantic/sources.ts';
+import { calledOn, calleeName, isCallOf, stringValue } from '../../semantic/syntax/ast.ts';
+import { chainedCall, invocationOf, patternOf } from '../../semantic/syntax/functions.ts';
+import { bindingOf, readsOfName } from '../../semantic/syntax/variables.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import type { FunctionNode, Node } from '../../support/types.ts';
+import type { TextFilter } from '../../workspace/source-index.ts';
+import { matching } from '../../workspace/text-facts.ts';
 
 /** @throws SearchTooLarge */
 export function listInjectedCalls(helper: FunctionNode): Node[] {

@@ -1,10 +1,10 @@
 /** Which files with a lock may take anything from a module: also a key, a TTL or a script, which have no calls for `uses.ts` to find. */
 import { memoizeByName } from 'lockproof-engine/memoize';
-import { addTo } from '../../support/groups.js';
-import { isScript } from '../../workspace/languages.js';
-import { mayContainLock, SENDS_ACQUIRE } from '../../workspace/prefilter.js';
-import { defineFact } from '../../workspace/text-facts.js';
-import type { Model } from '../interfaces.js';
+import { addTo } from '../../support/groups.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { mayContainLock, SENDS_ACQUIRE } from '../../workspace/prefilter.ts';
+import { defineFact } from '../../workspace/text-facts.ts';
+import type { Model } from '../interfaces.ts';
 
 const SHOWS_LOCK = defineFact('showsLock', (text: string) => mayContainLock(text));
 

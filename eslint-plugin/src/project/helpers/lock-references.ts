@@ -8,13 +8,13 @@
 import { hasTrait, linkFile, type Helper } from 'lockproof-engine';
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
-import { findForwardedInput, findOptionalToken } from '../../semantic/redis/optional-token.js';
-import { callersOf, moduleNameOf, referencesTo } from '../../semantic/resolution/references.js';
-import { mayName, mayRunNamesake } from '../../semantic/resolution/targets.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import { fileOf, findFile, nodesIn, spanOf, trySearch } from '../../semantic/sources.js';
-import { evaluateString, keyPatternOf } from '../../semantic/strings/evaluate.js';
-import { findAnnotation } from '../../semantic/syntax/annotations.js';
+import { findForwardedInput, findOptionalToken } from '../../semantic/redis/optional-token.ts';
+import { callersOf, moduleNameOf, referencesTo } from '../../semantic/resolution/references.ts';
+import { mayName, mayRunNamesake } from '../../semantic/resolution/targets.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import { fileOf, findFile, nodesIn, spanOf, trySearch } from '../../semantic/sources.ts';
+import { evaluateString, keyPatternOf } from '../../semantic/strings/evaluate.ts';
+import { findAnnotation } from '../../semantic/syntax/annotations.ts';
 import {
   calledOn,
   calleeName,
@@ -26,7 +26,7 @@ import {
   isClass,
   propertyValuesOf,
   unwrap,
-} from '../../semantic/syntax/ast.js';
+} from '../../semantic/syntax/ast.ts';
 import {
   activationOf,
   asParameter,
@@ -35,23 +35,23 @@ import {
   isInvocation,
   isResult,
   resultsOf,
-} from '../../semantic/syntax/functions.js';
-import { argumentFor, inputOf, type Input } from '../../semantic/syntax/inputs.js';
-import { calledAs, placeOf } from '../../semantic/syntax/place.js';
-import { bindingOf } from '../../semantic/syntax/variables.js';
-import { closureOf, getOrInsert } from '../../support/groups.js';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { isScript } from '../../workspace/languages.js';
-import { defineQuery } from '../cache/queries.js';
-import type { Model } from '../interfaces.js';
-import type { Finding, HelperReference } from '../records/index.js';
-import { askExporters, helpersReceivedBy } from './providers.js';
-import { findNode, findRun, listNamed, nodesOf, usesOf, type Extent } from './uses.js';
-import { targetOf } from '../../semantic/resolution/definitions.js';
-import { FILE, IMPORTS } from '../../semantic/reach.js';
-import { listSignatures, subtypesOf } from '../../semantic/types/contracts.js';
-import { QueryBudgetError } from '../../semantic/budget.js';
-import { recoverFrom } from '../../workspace/errors.js';
+} from '../../semantic/syntax/functions.ts';
+import { argumentFor, inputOf, type Input } from '../../semantic/syntax/inputs.ts';
+import { calledAs, placeOf } from '../../semantic/syntax/place.ts';
+import { bindingOf } from '../../semantic/syntax/variables.ts';
+import { closureOf, getOrInsert } from '../../support/groups.ts';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { defineQuery } from '../cache/queries.ts';
+import type { Model } from '../interfaces.ts';
+import type { Finding, HelperReference } from '../records/index.ts';
+import { askExporters, helpersReceivedBy } from './providers.ts';
+import { findNode, findRun, listNamed, nodesOf, usesOf, type Extent } from './uses.ts';
+import { targetOf } from '../../semantic/resolution/definitions.ts';
+import { FILE, IMPORTS } from '../../semantic/reach.ts';
+import { listSignatures, subtypesOf } from '../../semantic/types/contracts.ts';
+import { QueryBudgetError } from '../../semantic/budget.ts';
+import { recoverFrom } from '../../workspace/errors.ts';
 
 export interface LockReference extends HelperReference {
   /** Set if it leads to the finding only by taking the lock around it, as when the finding is a wrapper's call of its work. */

@@ -1,8 +1,8 @@
 /** Selects the files that may use a name of a module, without parsing them. For a function, `uses.ts` tells which of them do. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { fileOf } from '../../semantic/sources.js';
-import { classOf } from '../../semantic/syntax/ast.js';
-import type { Node, Program } from '../../support/types.js';
+import { fileOf } from '../../semantic/sources.ts';
+import { classOf } from '../../semantic/syntax/ast.ts';
+import type { Node, Program } from '../../support/types.ts';
 
 /** The other files that mention a name, and whose imports lead to the file of `place` or that name the class around it. */
 export function listFilesNaming(place: Node, name: string): string[] {

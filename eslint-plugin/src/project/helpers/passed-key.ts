@@ -1,12 +1,12 @@
 /** A helper such as `withLock(key, work)` has the keys that its callers pass. If they all pass one, that is the key of its lock. */
 import { keyNamesOf } from 'lockproof-engine';
 import { functionAround } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../locks/index.js';
-import { findFile } from '../../semantic/sources.js';
-import { isInvocation } from '../../semantic/syntax/functions.js';
-import type { Node } from '../../support/types.js';
-import { isPublished } from '../../workspace/manifests.js';
-import { isExported, listResolvedReferences } from './uses.js';
+import type { FileLock } from '../../locks/index.ts';
+import { findFile } from '../../semantic/sources.ts';
+import { isInvocation } from '../../semantic/syntax/functions.ts';
+import type { Node } from '../../support/types.ts';
+import { isPublished } from '../../workspace/manifests.ts';
+import { isExported, listResolvedReferences } from './uses.ts';
 
 /** Null unless the runs of the helper's own file have followed every use of it. */
 export function findSolePassedKey({ acquire, commands: [first] }: FileLock): string | null {

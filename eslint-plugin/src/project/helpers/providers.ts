@@ -5,16 +5,16 @@
 import type { Helper } from 'lockproof-engine';
 import { isLockFunctionName, isWrapperAcquireName } from 'lockproof-engine/vocabulary';
 import { untracked } from 'lockproof-engine/reads';
-import { memoize } from '../../semantic/memoize.js';
-import { fileOf, type SourceFile } from '../../semantic/sources.js';
-import { once } from '../../support/once.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import type { Node } from '../../support/types.js';
-import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.js';
-import { readCallText, type CallText, type TextCall } from './call-text.js';
-import { listFlagHelpers } from './flag-helpers.js';
-import type { Model } from '../interfaces.js';
-import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
+import { memoize } from '../../semantic/memoize.ts';
+import { fileOf, type SourceFile } from '../../semantic/sources.ts';
+import { once } from '../../support/once.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import type { Node } from '../../support/types.ts';
+import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.ts';
+import { readCallText, type CallText, type TextCall } from './call-text.ts';
+import { listFlagHelpers } from './flag-helpers.ts';
+import type { Model } from '../interfaces.ts';
+import { defineQuery, defineRepositoryQuery } from '../cache/queries.ts';
 
 export const mayImport = defineQuery('imports', (model, path: string, target: string) =>
   model.workspace.index.mayImport(path, target),

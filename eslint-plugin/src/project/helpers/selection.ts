@@ -1,18 +1,18 @@
 /** Selects the files that a request reads: those of the application, those that may hold a lock, and those with a text. */
 import { untracked } from 'lockproof-engine/reads';
-import { codeOf } from '../../frontends/parse/components.js';
-import { once } from '../../support/once.js';
-import { ConfigError, recoverFrom } from '../../workspace/errors.js';
-import { isGenerated } from '../../workspace/generated.js';
-import { isScript } from '../../workspace/languages.js';
-import { mayCheckOwner } from '../../workspace/owner-checks.js';
-import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../../workspace/prefilter.js';
-import type { SearchScope } from '../../workspace/searches.js';
-import type { TextFilter } from '../../workspace/source-index.js';
-import { defineFact, findFact } from '../../workspace/text-facts.js';
-import type { Files, Model } from '../interfaces.js';
-import { mayCallHelper } from './providers.js';
-import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
+import { codeOf } from '../../frontends/parse/components.ts';
+import { once } from '../../support/once.ts';
+import { ConfigError, recoverFrom } from '../../workspace/errors.ts';
+import { isGenerated } from '../../workspace/generated.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { mayCheckOwner } from '../../workspace/owner-checks.ts';
+import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../../workspace/prefilter.ts';
+import type { SearchScope } from '../../workspace/searches.ts';
+import type { TextFilter } from '../../workspace/source-index.ts';
+import { defineFact, findFact } from '../../workspace/text-facts.ts';
+import type { Files, Model } from '../interfaces.ts';
+import { mayCallHelper } from './providers.ts';
+import { defineQuery, defineRepositoryQuery } from '../cache/queries.ts';
 
 const IS_GENERATED = defineFact('generated', (text, path) => isGenerated(path, codeOf(text, path)));
 

@@ -6,14 +6,14 @@
 import { fileWithPattern, isOnePattern, keyNamesOf, type Command, type Trace } from 'lockproof-engine';
 import { isSendingName } from 'lockproof-engine/vocabulary';
 import { propertyName } from 'lockproof-engine/syntax';
-import { findRelease } from '../../locks/holds.js';
-import { calleeName, stringValue } from '../../semantic/syntax/ast.js';
-import { fileOf, nodesIn, searchPrograms } from '../../semantic/sources.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import type { Node } from '../../support/types.js';
-import { listCallerFiles } from './token-callers.js';
-import type { OpenFile } from '../interfaces.js';
-import { closureOf } from '../../support/groups.js';
+import { findRelease } from '../../locks/holds.ts';
+import { calleeName, stringValue } from '../../semantic/syntax/ast.ts';
+import { fileOf, nodesIn, searchPrograms } from '../../semantic/sources.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import type { Node } from '../../support/types.ts';
+import { listCallerFiles } from './token-callers.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { closureOf } from '../../support/groups.ts';
 
 type Value = Command['args'][number];
 type Message = Trace['events'][number];

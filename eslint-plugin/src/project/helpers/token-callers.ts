@@ -1,14 +1,14 @@
 /** A helper's own file runs it on one object for all requests. Its callers show whether requests really share one. */
 import type { BasisName } from 'lockproof-engine';
 import { longestOf, type Lifetime } from 'lockproof-engine/lifetimes';
-import type { FileLock } from '../../locks/index.js';
-import { isResult } from '../../semantic/syntax/functions.js';
-import { functionsAround } from '../../semantic/syntax/ast.js';
-import { calledAs } from '../../semantic/syntax/place.js';
-import { locate } from '../../semantic/sources.js';
-import type { FunctionNode, Node } from '../../support/types.js';
-import { listUserFiles } from './uses.js';
-import type { OpenFile } from '../interfaces.js';
+import type { FileLock } from '../../locks/index.ts';
+import { isResult } from '../../semantic/syntax/functions.ts';
+import { functionsAround } from '../../semantic/syntax/ast.ts';
+import { calledAs } from '../../semantic/syntax/place.ts';
+import { locate } from '../../semantic/sources.ts';
+import type { FunctionNode, Node } from '../../support/types.ts';
+import { listUserFiles } from './uses.ts';
+import type { OpenFile } from '../interfaces.ts';
 
 /** The other application files that call a helper, by default the outermost named function around the acquire. */
 export function listCallerFiles(

@@ -5,12 +5,12 @@
 import type { Usage } from 'lockproof-engine';
 import { defineScan } from 'lockproof-engine/scans';
 import { calledName, childrenOf, functionName, isFunction } from 'lockproof-engine/syntax';
-import type { TracedCommand } from '../../locks/index.js';
-import { PROJECT } from '../../semantic/reach.js';
-import { callsByName } from '../../semantic/redis/file.js';
-import { targetOf } from '../../semantic/resolution/definitions.js';
-import { callersOf, findCallers } from '../../semantic/resolution/references.js';
-import { mayRunNamesake } from '../../semantic/resolution/targets.js';
+import type { TracedCommand } from '../../locks/index.ts';
+import { PROJECT } from '../../semantic/reach.ts';
+import { callsByName } from '../../semantic/redis/file.ts';
+import { targetOf } from '../../semantic/resolution/definitions.ts';
+import { callersOf, findCallers } from '../../semantic/resolution/references.ts';
+import { mayRunNamesake } from '../../semantic/resolution/targets.ts';
 import {
   fileOf,
   findFile,
@@ -19,18 +19,18 @@ import {
   openProgram,
   spanOf,
   trySearch,
-} from '../../semantic/sources.js';
-import { classOf, functionOf, isOfThis } from '../../semantic/syntax/ast.js';
-import { invocationOf, isInvocation } from '../../semantic/syntax/functions.js';
-import { calledAs } from '../../semantic/syntax/place.js';
-import { supertypesOf } from '../../semantic/types/contracts.js';
-import { distinct, groupBy } from '../../support/groups.js';
-import type { CallExpression, FunctionNode, Node, Span } from '../../support/types.js';
-import { defineQuery } from '../cache/queries.js';
-import { modelOf } from '../cache/source-file.js';
-import type { Model } from '../interfaces.js';
-import { listInjectedCalls } from './injected-calls.js';
-import { listFilesNaming } from './naming-files.js';
+} from '../../semantic/sources.ts';
+import { classOf, functionOf, isOfThis } from '../../semantic/syntax/ast.ts';
+import { invocationOf, isInvocation } from '../../semantic/syntax/functions.ts';
+import { calledAs } from '../../semantic/syntax/place.ts';
+import { supertypesOf } from '../../semantic/types/contracts.ts';
+import { distinct, groupBy } from '../../support/groups.ts';
+import type { CallExpression, FunctionNode, Node, Span } from '../../support/types.ts';
+import { defineQuery } from '../cache/queries.ts';
+import { modelOf } from '../cache/source-file.ts';
+import type { Model } from '../interfaces.ts';
+import { listInjectedCalls } from './injected-calls.ts';
+import { listFilesNaming } from './naming-files.ts';
 
 /** A call, with the range of the whole call, or another reference. */
 export interface HelperUse extends Span {

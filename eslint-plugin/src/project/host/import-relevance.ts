@@ -1,8 +1,8 @@
 /** Selects the imports that the engine executes. This is a heuristic: what a skipped module exports is unknown to the run. */
-import { codeOf } from '../../frontends/parse/components.js';
-import { SENDS_ACQUIRE } from '../../workspace/prefilter.js';
-import { defineFact } from '../../workspace/text-facts.js';
-import type { Model } from '../interfaces.js';
+import { codeOf } from '../../frontends/parse/components.ts';
+import { SENDS_ACQUIRE } from '../../workspace/prefilter.ts';
+import { defineFact } from '../../workspace/text-facts.ts';
+import type { Model } from '../interfaces.ts';
 
 /** Code that may lead to Redis, or hold the constants, tables and re-exports that keys and tokens come from. */
 const RELEVANT_IMPORT =

@@ -1,12 +1,12 @@
 /** Tells the engine which object builds a key where a run does not know the receiver, as in `this.keys.orderKey(id)`. */
 import { dirname, relative } from 'node:path';
 import type { Owner } from 'lockproof-engine';
-import { RECEIVERS } from '../../semantic/reach.js';
-import { targetOf } from '../../semantic/resolution/definitions.js';
-import { fileOf, findFile } from '../../semantic/sources.js';
-import { findSoleBuilder } from '../../semantic/strings/builders.js';
-import { classOf } from '../../semantic/syntax/ast.js';
-import type { CallExpression } from '../../support/types.js';
+import { RECEIVERS } from '../../semantic/reach.ts';
+import { targetOf } from '../../semantic/resolution/definitions.ts';
+import { fileOf, findFile } from '../../semantic/sources.ts';
+import { findSoleBuilder } from '../../semantic/strings/builders.ts';
+import { classOf } from '../../semantic/syntax/ast.ts';
+import type { CallExpression } from '../../support/types.ts';
 
 export function findKeyBuilder(call: CallExpression): Owner | null {
   const home = findFile(call)?.path;

@@ -9,18 +9,18 @@ import {
 } from 'lockproof-engine';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
-import { groupCommands } from '../../locks/groups.js';
-import { listHolds, type Hold } from '../../locks/holds.js';
-import { maySendAcquire } from '../../workspace/prefilter.js';
-import { defineFacts } from '../../workspace/text-facts.js';
-import { mayImport } from '../helpers/providers.js';
-import { defineQuery } from '../cache/queries.js';
-import { attemptOr } from '../../workspace/errors.js';
-import { findKeyFiles, findLiteralFiles } from '../key-search/files.js';
-import type { Model, OpenFile } from '../interfaces.js';
-import { pairGroups, type FileGroup } from '../../locks/pairing.js';
-import type { Partners } from '../../workspace/settings.js';
-import { patternOfKey } from '../records/uses.js';
+import { groupCommands } from '../../locks/groups.ts';
+import { listHolds, type Hold } from '../../locks/holds.ts';
+import { maySendAcquire } from '../../workspace/prefilter.ts';
+import { defineFacts } from '../../workspace/text-facts.ts';
+import { mayImport } from '../helpers/providers.ts';
+import { defineQuery } from '../cache/queries.ts';
+import { attemptOr } from '../../workspace/errors.ts';
+import { findKeyFiles, findLiteralFiles } from '../key-search/files.ts';
+import type { Model, OpenFile } from '../interfaces.ts';
+import { pairGroups, type FileGroup } from '../../locks/pairing.ts';
+import type { Partners } from '../../workspace/settings.ts';
+import { patternOfKey } from '../records/uses.ts';
 
 const NEAR_CHARS = 1_000;
 

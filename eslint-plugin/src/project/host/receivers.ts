@@ -4,15 +4,15 @@ import { isLibrary, type Lineage, type Owner, type ReceiverHost } from 'lockproo
 import { propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
-import { mayReject } from '../../semantic/effects/rejections.js';
-import { isMemoryStore } from '../../semantic/redis/memory-stores.js';
-import { declaredProperty } from '../../semantic/resolution/members.js';
-import { isClass, membersOf } from '../../semantic/syntax/ast.js';
-import { supertypesOf } from '../../semantic/types/contracts.js';
-import { select, valuesOf, type Definition } from '../../semantic/resolution/definitions.js';
-import { areDifferentKeys, isSentForOtherKeys } from '../../semantic/strings/passed-keys.js';
-import { FILE, IMPLEMENTERS, RECEIVERS, type Reach } from '../../semantic/reach.js';
-import { hasOwnLocks } from '../../semantic/resolution/references.js';
+import { mayReject } from '../../semantic/effects/rejections.ts';
+import { isMemoryStore } from '../../semantic/redis/memory-stores.ts';
+import { declaredProperty } from '../../semantic/resolution/members.ts';
+import { isClass, membersOf } from '../../semantic/syntax/ast.ts';
+import { supertypesOf } from '../../semantic/types/contracts.ts';
+import { select, valuesOf, type Definition } from '../../semantic/resolution/definitions.ts';
+import { areDifferentKeys, isSentForOtherKeys } from '../../semantic/strings/passed-keys.ts';
+import { FILE, IMPLEMENTERS, RECEIVERS, type Reach } from '../../semantic/reach.ts';
+import { hasOwnLocks } from '../../semantic/resolution/references.ts';
 import {
   fileOf,
   findFile,
@@ -21,14 +21,14 @@ import {
   openProgram,
   searchPrograms,
   SearchTooLarge,
-} from '../../semantic/sources.js';
-import { receiversOf } from '../../semantic/resolution/targets.js';
-import { bindingOf } from '../../semantic/syntax/variables.js';
-import type { Node } from '../../support/types.js';
-import type { Model } from '../interfaces.js';
-import { helpersReceivedBy, isLockMethod, listImportingProviders } from '../helpers/providers.js';
-import { matching } from '../../workspace/text-facts.js';
-import { addTo } from '../../support/groups.js';
+} from '../../semantic/sources.ts';
+import { receiversOf } from '../../semantic/resolution/targets.ts';
+import { bindingOf } from '../../semantic/syntax/variables.ts';
+import type { Node } from '../../support/types.ts';
+import type { Model } from '../interfaces.ts';
+import { helpersReceivedBy, isLockMethod, listImportingProviders } from '../helpers/providers.ts';
+import { matching } from '../../workspace/text-facts.ts';
+import { addTo } from '../../support/groups.ts';
 
 export const createReceiverHost = (model: Model): ReceiverHost => ({
   // The method may be inherited: `class Locks extends Redlock`.

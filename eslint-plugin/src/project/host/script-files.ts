@@ -1,8 +1,8 @@
 /** Gives the engine the project's `.lua` files, and the files that define custom commands. */
 import { dirname, join, relative } from 'node:path';
-import { foldersAbove } from '../../workspace/files.js';
-import type { Model } from '../interfaces.js';
-import { matching } from '../../workspace/text-facts.js';
+import { foldersAbove } from '../../workspace/files.ts';
+import type { Model } from '../interfaces.ts';
+import { matching } from '../../workspace/text-facts.ts';
 
 const DEFINES_COMMAND = matching(/define(?:Command|Script)\(/);
 

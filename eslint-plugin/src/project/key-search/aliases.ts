@@ -3,13 +3,13 @@ import { haveOtherLiterals } from 'lockproof-engine';
 import { defineScan } from 'lockproof-engine/scans';
 import { propertyName } from 'lockproof-engine/syntax';
 import { holeName, outlineScript } from 'lockproof-engine/lua';
-import { stringValue } from '../../semantic/syntax/ast.js';
-import type { Node } from '../../support/types.js';
-import { isInvocation } from '../../semantic/syntax/functions.js';
-import { constantTextOf, type Part } from '../../semantic/strings/evaluate.js';
-import { nodesIn, searchPrograms } from '../../semantic/sources.js';
-import { bindingOf } from '../../semantic/syntax/variables.js';
-import { matching } from '../../workspace/text-facts.js';
+import { stringValue } from '../../semantic/syntax/ast.ts';
+import type { Node } from '../../support/types.ts';
+import { isInvocation } from '../../semantic/syntax/functions.ts';
+import { constantTextOf, type Part } from '../../semantic/strings/evaluate.ts';
+import { nodesIn, searchPrograms } from '../../semantic/sources.ts';
+import { bindingOf } from '../../semantic/syntax/variables.ts';
+import { matching } from '../../workspace/text-facts.ts';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */
 export const findClientPrefixes = (from: Node): string[] =>

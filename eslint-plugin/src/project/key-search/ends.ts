@@ -1,16 +1,16 @@
 /** Follows strings forward, and keeps the places at which they have become a lock's key. */
 import { isWrittenAsRaw } from 'lockproof-engine';
 import { isDistinctive, isPieceOf, isSpellingOf, wordsOf } from 'lockproof-engine/key-patterns';
-import { calleeName } from '../../semantic/syntax/ast.js';
-import { callersOf } from '../../semantic/resolution/references.js';
-import { asParameter, senderOf } from '../../semantic/syntax/functions.js';
-import { commandAt, fileOf, spanOf } from '../../semantic/sources.js';
-import { evaluateString, keyPatternOf, keyPatternsOf } from '../../semantic/strings/evaluate.js';
-import { traceValue, type Flow } from '../../semantic/flow/trace.js';
-import { bindingOf, isAppendedTo } from '../../semantic/syntax/variables.js';
-import type { FunctionNode, Node, Span } from '../../support/types.js';
-import { isWrapper } from './keys.js';
-import { listPatterns } from './spellings.js';
+import { calleeName } from '../../semantic/syntax/ast.ts';
+import { callersOf } from '../../semantic/resolution/references.ts';
+import { asParameter, senderOf } from '../../semantic/syntax/functions.ts';
+import { commandAt, fileOf, spanOf } from '../../semantic/sources.ts';
+import { evaluateString, keyPatternOf, keyPatternsOf } from '../../semantic/strings/evaluate.ts';
+import { traceValue, type Flow } from '../../semantic/flow/trace.ts';
+import { bindingOf, isAppendedTo } from '../../semantic/syntax/variables.ts';
+import type { FunctionNode, Node, Span } from '../../support/types.ts';
+import { isWrapper } from './keys.ts';
+import { listPatterns } from './spellings.ts';
 
 export interface KeySink extends Flow {
   /** False for a bare id or word, which the program may also use for other things than the lock. */

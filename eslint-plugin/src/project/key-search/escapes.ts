@@ -1,17 +1,17 @@
 /** Finds references to a lock's key and value that no traced command explains. */
 import { argumentsOf } from 'lockproof-engine';
-import type { FileLock } from '../../locks/index.js';
-import type { OpenFile } from '../interfaces.js';
-import { calleeName, stringValue, unwrap, wrapped } from '../../semantic/syntax/ast.js';
-import { bindingOf } from '../../semantic/syntax/variables.js';
-import type { Node } from '../../support/types.js';
-import { fileOf, locate } from '../../semantic/sources.js';
-import { isConcatenation } from '../../semantic/flow/trace.js';
-import { isScript } from '../../workspace/languages.js';
-import type { Gap } from '../records/index.js';
-import { createGap } from '../records/texts.js';
-import { isNamedAsLog } from '../../semantic/effects/logging.js';
-import { isKeptLeaseCall } from '../../semantic/redis/runtime-calls.js';
+import type { FileLock } from '../../locks/index.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { calleeName, stringValue, unwrap, wrapped } from '../../semantic/syntax/ast.ts';
+import { bindingOf } from '../../semantic/syntax/variables.ts';
+import type { Node } from '../../support/types.ts';
+import { fileOf, locate } from '../../semantic/sources.ts';
+import { isConcatenation } from '../../semantic/flow/trace.ts';
+import { isScript } from '../../workspace/languages.ts';
+import type { Gap } from '../records/index.ts';
+import { createGap } from '../records/texts.ts';
+import { isNamedAsLog } from '../../semantic/effects/logging.ts';
+import { isKeptLeaseCall } from '../../semantic/redis/runtime-calls.ts';
 
 const FORMATS_TEXT = /^(?:digest|print|format|string|stringify)(?:f|ln)?$/i;
 

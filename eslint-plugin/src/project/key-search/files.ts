@@ -1,17 +1,17 @@
 /** Finds the files that may name a key: by its literal text, and by the constants and functions that build it. */
 import { literalPartsOf, wordsOf } from 'lockproof-engine/key-patterns';
 import { markRead } from 'lockproof-engine/reads';
-import type { TextFilter } from '../../workspace/source-index.js';
-import { attemptOr } from '../../workspace/errors.js';
-import { listKeyDefinitions } from '../../semantic/strings/key-definitions.js';
-import { isScript } from '../../workspace/languages.js';
-import type { Model } from '../interfaces.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import { listMentions } from './mentions.js';
-import { codeOf } from '../../frontends/parse/components.js';
-import { defineFacts, findFact } from '../../workspace/text-facts.js';
-import { defineQuery } from '../cache/queries.js';
-import { listLoweredImports } from '../helpers/graph.js';
+import type { TextFilter } from '../../workspace/source-index.ts';
+import { attemptOr } from '../../workspace/errors.ts';
+import { listKeyDefinitions } from '../../semantic/strings/key-definitions.ts';
+import { isScript } from '../../workspace/languages.ts';
+import type { Model } from '../interfaces.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import { listMentions } from './mentions.ts';
+import { codeOf } from '../../frontends/parse/components.ts';
+import { defineFacts, findFact } from '../../workspace/text-facts.ts';
+import { defineQuery } from '../cache/queries.ts';
+import { listLoweredImports } from '../helpers/graph.ts';
 
 /** The files with a string that spells the key, whole or as a list of its segments. */
 export function findLiteralFiles(model: Model, pattern: string, from: string, filter?: TextFilter): string[] {

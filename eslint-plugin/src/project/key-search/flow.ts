@@ -1,8 +1,8 @@
 /** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
 import { isDistinctive, isListedBy, mayBeOneKey, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
 import { defineScan } from 'lockproof-engine/scans';
-import { stringValue } from '../../semantic/syntax/ast.js';
-import { IMPORTS } from '../../semantic/reach.js';
+import { stringValue } from '../../semantic/syntax/ast.ts';
+import { IMPORTS } from '../../semantic/reach.ts';
 import {
   fileOf,
   lazySearch,
@@ -11,22 +11,22 @@ import {
   openProgram,
   spanOf,
   type SourceFile,
-} from '../../semantic/sources.js';
-import { evaluateString, keyPatternOf, keyPatternsOf, type Part } from '../../semantic/strings/evaluate.js';
-import { isConcatenation, traceValue, type Flow } from '../../semantic/flow/trace.js';
-import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
-import type { Node, Span } from '../../support/types.js';
-import { findClientPrefixes, findOtherReads } from './aliases.js';
-import { addsSuffix, traceKey, completeByCallers, type KeyEnds } from './ends.js';
-import { findKeyInData, findScriptsSpelling, findTextMentions, findTextReaders } from './mentions.js';
-import { findPieces, stringsIn, stringsWith, withHome, type Pieces } from './pieces.js';
-import { listPatterns, listSpellings, listUnseenCallers } from './spellings.js';
-import { matchesGlob } from '../../support/regexp.js';
-import { defineFact } from '../../workspace/text-facts.js';
-import { defineQuery } from '../cache/queries.js';
-import { modelOf } from '../cache/source-file.js';
-import { isScript } from '../../workspace/languages.js';
-import { detach } from '../../workspace/words.js';
+} from '../../semantic/sources.ts';
+import { evaluateString, keyPatternOf, keyPatternsOf, type Part } from '../../semantic/strings/evaluate.ts';
+import { isConcatenation, traceValue, type Flow } from '../../semantic/flow/trace.ts';
+import { bindingOf, readsOf } from '../../semantic/syntax/variables.ts';
+import type { Node, Span } from '../../support/types.ts';
+import { findClientPrefixes, findOtherReads } from './aliases.ts';
+import { addsSuffix, traceKey, completeByCallers, type KeyEnds } from './ends.ts';
+import { findKeyInData, findScriptsSpelling, findTextMentions, findTextReaders } from './mentions.ts';
+import { findPieces, stringsIn, stringsWith, withHome, type Pieces } from './pieces.ts';
+import { listPatterns, listSpellings, listUnseenCallers } from './spellings.ts';
+import { matchesGlob } from '../../support/regexp.ts';
+import { defineFact } from '../../workspace/text-facts.ts';
+import { defineQuery } from '../cache/queries.ts';
+import { modelOf } from '../cache/source-file.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { detach } from '../../workspace/words.ts';
 
 /** The searches in the order of their cost. A fix that an earlier one rules out does not ask for the later ones. */
 export interface KeyFlow {

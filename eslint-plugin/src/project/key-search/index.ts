@@ -5,14 +5,14 @@
  * 2. In each, every call that receives the key is a use or a gap (`references.ts`). A verdict needs no more, and this is cached per file.
  * 3. A fix has to rule out any other reader, so for it the search follows the key's strings through the project (`flow.ts`).
  */
-import type { FileLock } from '../../locks/index.js';
-import { lazySearch } from '../../semantic/sources.js';
-import { getOrInsert } from '../../support/groups.js';
-import { once } from '../../support/once.js';
-import type { OpenFile } from '../interfaces.js';
-import type { LockFragment } from '../records/index.js';
-import { followKey, type KeyFlow } from './flow.js';
-import { bindToCallers, listComposedKeys, listKeys } from './keys.js';
+import type { FileLock } from '../../locks/index.ts';
+import { lazySearch } from '../../semantic/sources.ts';
+import { getOrInsert } from '../../support/groups.ts';
+import { once } from '../../support/once.ts';
+import type { OpenFile } from '../interfaces.ts';
+import type { LockFragment } from '../records/index.ts';
+import { followKey, type KeyFlow } from './flow.ts';
+import { bindToCallers, listComposedKeys, listKeys } from './keys.ts';
 
 export interface LockRecord extends LockFragment {
   /** Step 3, computed on first use. @throws SearchTooLarge */

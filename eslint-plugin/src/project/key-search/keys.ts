@@ -8,10 +8,10 @@ import {
   isStoringName,
   OWNER_SUFFIX,
 } from 'lockproof-engine/vocabulary';
-import { listActs, type FileLock } from '../../locks/index.js';
-import { classOf, functionOf } from '../../semantic/syntax/ast.js';
-import { argumentOfJson } from '../../semantic/effects/built-ins.js';
-import { targetOf } from '../../semantic/resolution/definitions.js';
+import { listActs, type FileLock } from '../../locks/index.ts';
+import { classOf, functionOf } from '../../semantic/syntax/ast.ts';
+import { argumentOfJson } from '../../semantic/effects/built-ins.ts';
+import { targetOf } from '../../semantic/resolution/definitions.ts';
 import {
   activationOf,
   asParameter,
@@ -19,19 +19,19 @@ import {
   isInvocation,
   parametersOf,
   senderOf,
-} from '../../semantic/syntax/functions.js';
-import { areDifferentKeys, servesData } from '../../semantic/strings/passed-keys.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import { commandsIn, fileOf, nodesIn, textOf } from '../../semantic/sources.js';
-import { findForwardedCommand } from '../../semantic/flow/forwarded-command.js';
-import { findKeySource } from '../../semantic/flow/key-lists.js';
-import { isSkipped } from '../../semantic/flow/string-argument.js';
-import type { RedisCommand } from '../../semantic/redis/commands.js';
-import type { Flow } from '../../semantic/flow/trace.js';
-import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings/evaluate.js';
-import { resolve } from '../../semantic/resolution/values.js';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { bindingOf } from '../../semantic/syntax/variables.js';
+} from '../../semantic/syntax/functions.ts';
+import { areDifferentKeys, servesData } from '../../semantic/strings/passed-keys.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import { commandsIn, fileOf, nodesIn, textOf } from '../../semantic/sources.ts';
+import { findForwardedCommand } from '../../semantic/flow/forwarded-command.ts';
+import { findKeySource } from '../../semantic/flow/key-lists.ts';
+import { isSkipped } from '../../semantic/flow/string-argument.ts';
+import type { RedisCommand } from '../../semantic/redis/commands.ts';
+import type { Flow } from '../../semantic/flow/trace.ts';
+import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings/evaluate.ts';
+import { resolve } from '../../semantic/resolution/values.ts';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { bindingOf } from '../../semantic/syntax/variables.ts';
 
 /** The key of a generic wrapper would lead to every key of the project, so it counts only where the lock begins. */
 export function listKeys(lock: FileLock): Node[] {

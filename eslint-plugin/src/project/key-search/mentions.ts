@@ -3,17 +3,17 @@
  * is known of a file without a tree.
  */
 import { covers, isDistinctive, isListedBy, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
-import type { SourceFile } from '../../semantic/sources.js';
-import { lazy, once } from '../../support/once.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import type { Span } from '../../support/types.js';
-import { isScript } from '../../workspace/languages.js';
-import { detach, splitsWord } from '../../workspace/words.js';
-import { distinct, getOrInsert } from '../../support/groups.js';
-import { defineFacts, matching } from '../../workspace/text-facts.js';
-import type { Model } from '../interfaces.js';
-import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
-import { modelOf } from '../cache/source-file.js';
+import type { SourceFile } from '../../semantic/sources.ts';
+import { lazy, once } from '../../support/once.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import type { Span } from '../../support/types.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { detach, splitsWord } from '../../workspace/words.ts';
+import { distinct, getOrInsert } from '../../support/groups.ts';
+import { defineFacts, matching } from '../../workspace/text-facts.ts';
+import type { Model } from '../interfaces.ts';
+import { defineQuery, defineRepositoryQuery } from '../cache/queries.ts';
+import { modelOf } from '../cache/source-file.ts';
 
 interface Mention {
   /** The string, with a hole for each interpolation and concatenated operand. */

@@ -1,18 +1,18 @@
 /** Finds the strings of the project that are a lock's key, or a piece from which it is built. */
 import { isDistinctive, isPieceOf, wordsOf } from 'lockproof-engine/key-patterns';
 import { defineScan } from 'lockproof-engine/scans';
-import { fileOf, limitSearch, nodesIn, openProgram, spanOf } from '../../semantic/sources.js';
-import { once } from '../../support/once.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import type { Node, Span } from '../../support/types.js';
-import { isScript } from '../../workspace/languages.js';
-import { defineFacts } from '../../workspace/text-facts.js';
-import type { Model } from '../interfaces.js';
-import { defineQuery } from '../cache/queries.js';
-import { modelOf } from '../cache/source-file.js';
-import { spellsKeyInLua } from './aliases.js';
-import { traceKey } from './ends.js';
-import { findScriptsSpelling, pointAt } from './mentions.js';
+import { fileOf, limitSearch, nodesIn, openProgram, spanOf } from '../../semantic/sources.ts';
+import { once } from '../../support/once.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import type { Node, Span } from '../../support/types.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { defineFacts } from '../../workspace/text-facts.ts';
+import type { Model } from '../interfaces.ts';
+import { defineQuery } from '../cache/queries.ts';
+import { modelOf } from '../cache/source-file.ts';
+import { spellsKeyInLua } from './aliases.ts';
+import { traceKey } from './ends.ts';
+import { findScriptsSpelling, pointAt } from './mentions.ts';
 
 interface Written {
   readonly node: Node;

@@ -1,20 +1,20 @@
 /** The strings that a key expression may evaluate to. */
 import { isDistinctive } from 'lockproof-engine/key-patterns';
-import { propertyValuesOf, unwrap, wrapped } from '../../semantic/syntax/ast.js';
-import { builderOf } from '../../semantic/strings/builders.js';
-import type { Node } from '../../support/types.js';
-import { valuesOf } from '../../semantic/resolution/definitions.js';
-import { asParameter, resultsOf } from '../../semantic/syntax/functions.js';
-import { callersOf } from '../../semantic/resolution/references.js';
+import { propertyValuesOf, unwrap, wrapped } from '../../semantic/syntax/ast.ts';
+import { builderOf } from '../../semantic/strings/builders.ts';
+import type { Node } from '../../support/types.ts';
+import { valuesOf } from '../../semantic/resolution/definitions.ts';
+import { asParameter, resultsOf } from '../../semantic/syntax/functions.ts';
+import { callersOf } from '../../semantic/resolution/references.ts';
 import {
   evaluateString,
   keyPatternOf,
   keyPatternsOf,
   type CallStack,
   type Part,
-} from '../../semantic/strings/evaluate.js';
-import { bindingOf, isReassigned, writesOf } from '../../semantic/syntax/variables.js';
-import { bounded } from '../../semantic/budget.js';
+} from '../../semantic/strings/evaluate.ts';
+import { bindingOf, isReassigned, writesOf } from '../../semantic/syntax/variables.ts';
+import { bounded } from '../../semantic/budget.ts';
 
 const MAX_CALLER_DEPTH = 2;
 const MAX_CHOICE_DEPTH = 3;

@@ -1,12 +1,12 @@
 /** Finds the tests that depend on a lock's value. Tests are not parsed, and may be in any language. */
 import { isDistinctive } from 'lockproof-engine/key-patterns';
-import type { SourceFile } from '../../semantic/sources.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import type { Span } from '../../support/types.js';
-import type { Model } from '../interfaces.js';
-import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
-import { modelOf } from '../cache/source-file.js';
-import { pointAt } from './mentions.js';
+import type { SourceFile } from '../../semantic/sources.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import type { Span } from '../../support/types.ts';
+import type { Model } from '../interfaces.ts';
+import { defineQuery, defineRepositoryQuery } from '../cache/queries.ts';
+import { modelOf } from '../cache/source-file.ts';
+import { pointAt } from './mentions.ts';
 
 /** Tests that name or import the key or the lock's module, and expect the stored value in a SET or from a GET. */
 export const findTestsOfValue = (file: SourceFile, pattern: string, value: string): Span[] =>

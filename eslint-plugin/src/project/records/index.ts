@@ -2,10 +2,10 @@
 import type { Obligation } from 'lockproof-engine';
 import type { ClientLibrary } from 'lockproof-engine/clients';
 import type { Lifetime } from 'lockproof-engine/lifetimes';
-import type { LockOutline } from '../../locks/outline-steps.js';
-import type { LockRace } from '../../locks/race-diagram.js';
-import type { Location } from '../../frontends/parse/lines.js';
-import type { Span } from '../../support/types.js';
+import type { LockOutline } from '../../locks/outline-steps.ts';
+import type { LockRace } from '../../locks/race-diagram.ts';
+import type { Location } from '../../frontends/parse/lines.ts';
+import type { Span } from '../../support/types.ts';
 
 export type { Lifetime, Location, Obligation };
 

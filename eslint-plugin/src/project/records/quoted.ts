@@ -1,11 +1,11 @@
 /** The texts that the records of `eslint-plugin-lockproof/project` quote. They are released, although repairs read the places in `operands`. */
 import { argumentsOf, type Command } from 'lockproof-engine';
-import { functionOf, isCallback, propertyValue, stringValue } from '../../semantic/syntax/ast.js';
-import { defaultOf, inputOf } from '../../semantic/syntax/inputs.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import { findFile, locate } from '../../semantic/sources.js';
-import type { CallExpression, Node } from '../../support/types.js';
-import type { Location, QuotedCommand, StoredValue } from './index.js';
+import { functionOf, isCallback, propertyValue, stringValue } from '../../semantic/syntax/ast.ts';
+import { defaultOf, inputOf } from '../../semantic/syntax/inputs.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import { findFile, locate } from '../../semantic/sources.ts';
+import type { CallExpression, Node } from '../../support/types.ts';
+import type { Location, QuotedCommand, StoredValue } from './index.ts';
 
 const MAX_QUOTED_LINES = 6;
 /** Marks the stored value while the text of an acquire is dedented. */

@@ -1,7 +1,7 @@
 /** What the user should do about each kind of gap. `{{lock}}` and `{{notALock}}` stand for the two comments. */
 import type { GapName } from 'lockproof-engine';
-import type { Text } from '../../support/text.js';
-import type { ProjectGap } from './texts.js';
+import type { Text } from '../../support/text.ts';
+import type { ProjectGap } from './texts.ts';
 
 const SHORTEN: Text = {
   en: 'Move the work into a function of its own, so that less code stands between the acquire and the release',

@@ -1,8 +1,8 @@
 /** Messages for file outcomes and gaps. */
 import { BASES } from 'lockproof-engine';
-import { locationOf } from '../../frontends/parse/lines.js';
-import { fill, type Text, type Texts } from '../../support/text.js';
-import type { FailureReason, Gap, Location, Obligation, SkipReason } from './index.js';
+import { locationOf } from '../../frontends/parse/lines.ts';
+import { fill, type Text, type Texts } from '../../support/text.ts';
+import type { FailureReason, Gap, Location, Obligation, SkipReason } from './index.ts';
 
 export const OUTCOMES: Texts<FailureReason | SkipReason> = {
   encoding: { en: 'The file is neither UTF-8 nor UTF-16 text', zh: '文件不是 UTF-8 或 UTF-16 文本' },

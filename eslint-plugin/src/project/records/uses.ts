@@ -9,13 +9,13 @@ import {
   type Command,
 } from 'lockproof-engine';
 import { functionAround } from 'lockproof-engine/syntax';
-import type { Locks, TracedCommand } from '../../locks/index.js';
-import { isSendCommand, mayHaveKeyPrefix } from '../../semantic/redis/key-prefix.js';
-import { findFile, locate, spanOf } from '../../semantic/sources.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import type { Node } from '../../support/types.js';
-import type { Acquirer, Role, Use } from './index.js';
-import { distinctByStack } from './written.js';
+import type { Locks, TracedCommand } from '../../locks/index.ts';
+import { isSendCommand, mayHaveKeyPrefix } from '../../semantic/redis/key-prefix.ts';
+import { findFile, locate, spanOf } from '../../semantic/sources.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import type { Node } from '../../support/types.ts';
+import type { Acquirer, Role, Use } from './index.ts';
+import { distinctByStack } from './written.ts';
 
 export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
   keyNamesOf({ ...command, effects: [effect] }).pattern;

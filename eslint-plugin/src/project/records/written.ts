@@ -8,14 +8,14 @@ import {
   type Command,
   type KeyState,
 } from 'lockproof-engine';
-import type { TracedCommand } from '../../locks/index.js';
-import { calledOn, functionOf, stringValue } from '../../semantic/syntax/ast.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import { findFile, locate } from '../../semantic/sources.js';
-import { distinct } from '../../support/groups.js';
-import type { CallExpression, Node } from '../../support/types.js';
-import { quoteCommand, quoteStored } from './quoted.js';
-import type { Location, StoredValue, WrittenCommand } from './index.js';
+import type { TracedCommand } from '../../locks/index.ts';
+import { calledOn, functionOf, stringValue } from '../../semantic/syntax/ast.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import { findFile, locate } from '../../semantic/sources.ts';
+import { distinct } from '../../support/groups.ts';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { quoteCommand, quoteStored } from './quoted.ts';
+import type { Location, StoredValue, WrittenCommand } from './index.ts';
 
 const locateIfKnown = (node: Node | null | undefined): Location | null => (node ? locate(node) : null);
 

@@ -4,12 +4,12 @@
  */
 import { BASES, listUnmatchedReleases, obligationRefutedBy, type Defect } from 'lockproof-engine';
 import { analyzeScript, effectName, keyName, type ScriptEffect } from 'lockproof-engine/lua';
-import type { FileLock } from '../../locks/index.js';
-import { findFile } from '../../semantic/sources.js';
-import { distinct } from '../../support/groups.js';
-import type { Node, Span } from '../../support/types.js';
-import type { OpenFile } from '../interfaces.js';
-import { describeRun, idOfNode, listAcquireCalls, listRunsOfUsers, type Sighted } from './caller-runs.js';
+import type { FileLock } from '../../locks/index.ts';
+import { findFile } from '../../semantic/sources.ts';
+import { distinct } from '../../support/groups.ts';
+import type { Node, Span } from '../../support/types.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { describeRun, idOfNode, listAcquireCalls, listRunsOfUsers, type Sighted } from './caller-runs.ts';
 
 export interface Adopted<D extends Defect> extends Pick<Sighted, 'expires' | 'fault' | 'values'> {
   readonly defect: D;

@@ -2,16 +2,16 @@
 import { BASES, callStack, isStartedSideBySide, registersExitHook, type BasisName } from 'lockproof-engine';
 import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { ancestorsOf, boundNames, contains, functionName, isFunction } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../locks/index.js';
-import { calleeName, parentOf } from '../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../semantic/effects/built-ins.js';
-import { targetOf } from '../../semantic/resolution/definitions.js';
-import { isOptional, isResult, parametersOf } from '../../semantic/syntax/functions.js';
-import { fileOf, locate, nodesIn } from '../../semantic/sources.js';
-import { mayRunNamesake } from '../../semantic/resolution/targets.js';
-import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { basename } from '../../workspace/files.js';
+import type { FileLock } from '../../locks/index.ts';
+import { calleeName, parentOf } from '../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../semantic/effects/built-ins.ts';
+import { targetOf } from '../../semantic/resolution/definitions.ts';
+import { isOptional, isResult, parametersOf } from '../../semantic/syntax/functions.ts';
+import { fileOf, locate, nodesIn } from '../../semantic/sources.ts';
+import { mayRunNamesake } from '../../semantic/resolution/targets.ts';
+import { bindingOf, readsOf } from '../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { basename } from '../../workspace/files.ts';
 import {
   findRun,
   listFollowedCalls,
@@ -20,13 +20,13 @@ import {
   nodesOf,
   usesOf,
   type HelperUse,
-} from '../helpers/uses.js';
-import type { OpenFile } from '../interfaces.js';
-import type { Gap } from '../records/index.js';
-import { modelOf } from '../cache/source-file.js';
-import { listCallerFiles, locksThrough } from '../helpers/token-callers.js';
-import { findUseOfHandle } from './handle-uses.js';
-import { memoize } from '../../semantic/memoize.js';
+} from '../helpers/uses.ts';
+import type { OpenFile } from '../interfaces.ts';
+import type { Gap } from '../records/index.ts';
+import { modelOf } from '../cache/source-file.ts';
+import { listCallerFiles, locksThrough } from '../helpers/token-callers.ts';
+import { findUseOfHandle } from './handle-uses.ts';
+import { memoize } from '../../semantic/memoize.ts';
 
 /** Finds the code, or the path of the file, that speaks against an assumption. */
 type Search = (file: OpenFile, lock: FileLock) => Node | string | undefined;

@@ -1,14 +1,14 @@
 /** The engine models code that it cannot read as a correct lock operation. A verdict must not rest on that silently. */
 import { localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
-import { listContradictions } from './assumed-callers.js';
-import { createBasis, isAccepted } from './basis.js';
-import type { FileLock, TracedCommand } from '../../locks/index.js';
-import type { OpenFile } from '../interfaces.js';
-import { namesIn } from '../../workspace/prefilter.js';
-import { calleeName } from '../../semantic/syntax/ast.js';
-import { locate } from '../../semantic/sources.js';
-import type { Basis, Gap } from '../records/index.js';
-import { createGap } from '../records/texts.js';
+import { listContradictions } from './assumed-callers.ts';
+import { createBasis, isAccepted } from './basis.ts';
+import type { FileLock, TracedCommand } from '../../locks/index.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { namesIn } from '../../workspace/prefilter.ts';
+import { calleeName } from '../../semantic/syntax/ast.ts';
+import { locate } from '../../semantic/sources.ts';
+import type { Basis, Gap } from '../records/index.ts';
+import { createGap } from '../records/texts.ts';
 
 /** The effects of a script that was read have their offsets in it. A configured wrapper's renewal is modelled as a script too. */
 const isUnreadScript = ({ command, effect }: TracedCommand, settings: OpenFile['settings']): boolean =>

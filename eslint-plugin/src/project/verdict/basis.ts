@@ -1,18 +1,18 @@
 /** What a lock's verdict rests on, as plain data. */
 import { BASES, obligationRefutedBy, type BasisName, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import { locationOf } from '../../frontends/parse/lines.js';
-import { distinct } from '../../support/groups.js';
-import type { FileLock } from '../../locks/index.js';
-import { findUnsureOptions } from '../../locks/unsure-options.js';
-import { fill, type Text } from '../../support/text.js';
-import type { Node } from '../../support/types.js';
-import { calleeName } from '../../semantic/syntax/ast.js';
-import { findAnnotation } from '../../semantic/syntax/annotations.js';
-import { locate } from '../../semantic/sources.js';
-import { isFallback } from './helper-defects.js';
-import type { OpenFile } from '../interfaces.js';
-import type { Basis, Gap, Location, LockFragment, Refutation, Use } from '../records/index.js';
+import { locationOf } from '../../frontends/parse/lines.ts';
+import { distinct } from '../../support/groups.ts';
+import type { FileLock } from '../../locks/index.ts';
+import { findUnsureOptions } from '../../locks/unsure-options.ts';
+import { fill, type Text } from '../../support/text.ts';
+import type { Node } from '../../support/types.ts';
+import { calleeName } from '../../semantic/syntax/ast.ts';
+import { findAnnotation } from '../../semantic/syntax/annotations.ts';
+import { locate } from '../../semantic/sources.ts';
+import { isFallback } from './helper-defects.ts';
+import type { OpenFile } from '../interfaces.ts';
+import type { Basis, Gap, Location, LockFragment, Refutation, Use } from '../records/index.ts';
 
 /** `// lockproof: lock` on the acquire accepts what could not be followed, which then counts as an assumption. */
 export const isAccepted = ({ acquire }: FileLock): boolean =>

@@ -1,15 +1,15 @@
 /** What the runs of a helper's callers have shown, as plain records that outlive the callers' syntax trees. */
 import { localSite, meetsKey, type Command, type Finding, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../locks/index.js';
-import { findFile, spanOf, textOf } from '../../semantic/sources.js';
-import type { Node, Span } from '../../support/types.js';
-import { attempt } from '../../workspace/errors.js';
-import { defineQuery } from '../cache/queries.js';
-import { modelOf } from '../cache/source-file.js';
-import { listUserFiles } from '../helpers/uses.js';
-import type { OpenFile } from '../interfaces.js';
-import { functionsAround } from '../../semantic/syntax/ast.js';
+import type { FileLock } from '../../locks/index.ts';
+import { findFile, spanOf, textOf } from '../../semantic/sources.ts';
+import type { Node, Span } from '../../support/types.ts';
+import { attempt } from '../../workspace/errors.ts';
+import { defineQuery } from '../cache/queries.ts';
+import { modelOf } from '../cache/source-file.ts';
+import { listUserFiles } from '../helpers/uses.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { functionsAround } from '../../semantic/syntax/ast.ts';
 
 export interface Sighted extends Pick<Finding, 'confidence' | 'defect'> {
   /** Where the caller's own file would report it. */

@@ -2,17 +2,17 @@
 import { blameSite, comparesToken } from 'lockproof-engine';
 import { hasLockWord, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { untracked } from 'lockproof-engine/reads';
-import type { LockCall, Locks } from '../../locks/index.js';
-import { isInvocation } from '../../semantic/syntax/functions.js';
-import type { Node } from '../../support/types.js';
-import { attempt } from '../../workspace/errors.js';
-import { listFilesNaming } from '../helpers/naming-files.js';
-import { idOfLocation } from './fragments.js';
-import type { Model, OpenFile } from '../interfaces.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import { locate } from '../../semantic/sources.js';
-import { defineQuery } from '../cache/queries.js';
-import type { Location } from '../records/index.js';
+import type { LockCall, Locks } from '../../locks/index.ts';
+import { isInvocation } from '../../semantic/syntax/functions.ts';
+import type { Node } from '../../support/types.ts';
+import { attempt } from '../../workspace/errors.ts';
+import { listFilesNaming } from '../helpers/naming-files.ts';
+import { idOfLocation } from './fragments.ts';
+import type { Model, OpenFile } from '../interfaces.ts';
+import { placeOf } from '../../semantic/syntax/place.ts';
+import { locate } from '../../semantic/sources.ts';
+import { defineQuery } from '../cache/queries.ts';
+import type { Location } from '../records/index.ts';
 
 /** The sites of the file's unconfirmed locks, and of its halves of locks, that a caller in another file confirms. */
 export function findConfirmedByCallers(model: Model, file: OpenFile): Set<Node> {

@@ -1,18 +1,18 @@
 /** The code in other files that makes a finding what it is: the source of a token, key, TTL or script, or a helper's command. */
 import { localSite, type Command, type Finding } from 'lockproof-engine';
 import { ancestorsOf, childrenOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../locks/index.js';
-import { unwrap } from '../../semantic/syntax/ast.js';
-import { targetOf, valuesOf } from '../../semantic/resolution/definitions.js';
-import { isInvocation, resultsOf } from '../../semantic/syntax/functions.js';
-import { IMPORTS } from '../../semantic/reach.js';
-import { isCondition, isEquality, readsOfReply, widenTest } from '../../semantic/flow/reply-uses.js';
-import { fileOf, findFile, locate, nodesIn, openProgram } from '../../semantic/sources.js';
-import { importOf, soleValueOf } from '../../semantic/resolution/values.js';
-import { distinct } from '../../support/groups.js';
-import type { Node } from '../../support/types.js';
-import type { OpenFile } from '../interfaces.js';
-import type { Location } from '../records/index.js';
+import type { FileLock } from '../../locks/index.ts';
+import { unwrap } from '../../semantic/syntax/ast.ts';
+import { targetOf, valuesOf } from '../../semantic/resolution/definitions.ts';
+import { isInvocation, resultsOf } from '../../semantic/syntax/functions.ts';
+import { IMPORTS } from '../../semantic/reach.ts';
+import { isCondition, isEquality, readsOfReply, widenTest } from '../../semantic/flow/reply-uses.ts';
+import { fileOf, findFile, locate, nodesIn, openProgram } from '../../semantic/sources.ts';
+import { importOf, soleValueOf } from '../../semantic/resolution/values.ts';
+import { distinct } from '../../support/groups.ts';
+import type { Node } from '../../support/types.ts';
+import type { OpenFile } from '../interfaces.ts';
+import type { Location } from '../records/index.ts';
 
 type Value = Command['args'][number];
 

@@ -1,10 +1,10 @@
 /** Adds to a lock the uses of its key that the search finds, since its runs may not have reached them all. */
-import type { Model } from '../interfaces.js';
-import { findKeyFiles } from '../key-search/files.js';
-import { findReferences } from '../key-search/references.js';
-import type { Gap, LockFragment, Use } from '../records/index.js';
-import { createGap } from '../records/texts.js';
-import { mergeFragments } from './fragments.js';
+import type { Model } from '../interfaces.ts';
+import { findKeyFiles } from '../key-search/files.ts';
+import { findReferences } from '../key-search/references.ts';
+import type { Gap, LockFragment, Use } from '../records/index.ts';
+import { createGap } from '../records/texts.ts';
+import { mergeFragments } from './fragments.ts';
 
 /** @param from a file of the lock */
 export function crossCheck(

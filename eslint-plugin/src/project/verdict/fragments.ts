@@ -2,20 +2,20 @@
 import { relative, sep } from 'node:path';
 import { EVIDENCE_TEXTS } from 'lockproof-engine';
 import { joinLifetimes } from 'lockproof-engine/lifetimes';
-import { distinct } from '../../support/groups.js';
-import type { FileLock } from '../../locks/index.js';
-import { once } from '../../support/once.js';
-import type { OpenFile } from '../interfaces.js';
-import { listUnusedAnnotations } from '../../semantic/syntax/annotations.js';
-import { describeBases, listUnfollowed, mergeBases } from './basis.js';
-import { findEscapes } from '../key-search/escapes.js';
-import { describeHelperCalls } from '../helpers/helper-callers.js';
-import { findSolePassedKey } from '../helpers/passed-key.js';
-import { fileOf, locate } from '../../semantic/sources.js';
-import type { Confidence, Gap, Location, LockFragment } from '../records/index.js';
-import { createGap } from '../records/texts.js';
-import { describeUses, listAcquirers, patternOfKey } from '../records/uses.js';
-import { listWritten } from '../records/written.js';
+import { distinct } from '../../support/groups.ts';
+import type { FileLock } from '../../locks/index.ts';
+import { once } from '../../support/once.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { listUnusedAnnotations } from '../../semantic/syntax/annotations.ts';
+import { describeBases, listUnfollowed, mergeBases } from './basis.ts';
+import { findEscapes } from '../key-search/escapes.ts';
+import { describeHelperCalls } from '../helpers/helper-callers.ts';
+import { findSolePassedKey } from '../helpers/passed-key.ts';
+import { fileOf, locate } from '../../semantic/sources.ts';
+import type { Confidence, Gap, Location, LockFragment } from '../records/index.ts';
+import { createGap } from '../records/texts.ts';
+import { describeUses, listAcquirers, patternOfKey } from '../records/uses.ts';
+import { listWritten } from '../records/written.ts';
 
 /** The places where the engine gave up, each with the lock that it affects. */
 export const listEngineGaps = once(({ locks, settings }: OpenFile) =>

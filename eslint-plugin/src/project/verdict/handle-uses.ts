@@ -1,15 +1,15 @@
 /** A library's lock is not meant to expire if the project has code that releases its handle, stores it, or gives it to a function. */
 import { consumerOf, isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
-import type { FileLock } from '../../locks/index.js';
-import { qualifiedNameOf } from '../../semantic/effects/built-ins.js';
-import { targetOf } from '../../semantic/resolution/definitions.js';
-import { referencesTo } from '../../semantic/resolution/references.js';
-import { calleeName, unwrap } from '../../semantic/syntax/ast.js';
-import { readsOfName } from '../../semantic/syntax/variables.js';
-import type { Node } from '../../support/types.js';
-import type { OpenFile } from '../interfaces.js';
-import { isHarmlessCall } from '../key-search/escapes.js';
+import type { FileLock } from '../../locks/index.ts';
+import { qualifiedNameOf } from '../../semantic/effects/built-ins.ts';
+import { targetOf } from '../../semantic/resolution/definitions.ts';
+import { referencesTo } from '../../semantic/resolution/references.ts';
+import { calleeName, unwrap } from '../../semantic/syntax/ast.ts';
+import { readsOfName } from '../../semantic/syntax/variables.ts';
+import type { Node } from '../../support/types.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { isHarmlessCall } from '../key-search/escapes.ts';
 
 export function findUseOfHandle(
   file: OpenFile,

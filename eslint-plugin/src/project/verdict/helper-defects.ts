@@ -5,16 +5,16 @@
  */
 import { localSite, obligationRefutedBy, type Command, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { Locks } from '../../locks/index.js';
-import { unguardedEffects } from '../../locks/scripts.js';
-import { findOptionalToken } from '../../semantic/redis/optional-token.js';
-import { findFile } from '../../semantic/sources.js';
-import { distinct } from '../../support/groups.js';
-import { lazy } from '../../support/once.js';
-import type { Node } from '../../support/types.js';
-import { attempt } from '../../workspace/errors.js';
-import type { OpenFile } from '../interfaces.js';
-import { findCommand, idOfNode } from './caller-runs.js';
+import type { Locks } from '../../locks/index.ts';
+import { unguardedEffects } from '../../locks/scripts.ts';
+import { findOptionalToken } from '../../semantic/redis/optional-token.ts';
+import { findFile } from '../../semantic/sources.ts';
+import { distinct } from '../../support/groups.ts';
+import { lazy } from '../../support/once.ts';
+import type { Node } from '../../support/types.ts';
+import { attempt } from '../../workspace/errors.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { findCommand, idOfNode } from './caller-runs.ts';
 
 /** The other defects are placed in the caller's file from the start. */
 const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([

@@ -2,20 +2,20 @@
 import { BASES, hasTrait, isTokenDefect } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord, isGenericName, isStoringName } from 'lockproof-engine/vocabulary';
-import { locationOf } from '../../frontends/parse/lines.js';
-import { distinct, groupBy } from '../../support/groups.js';
-import { once } from '../../support/once.js';
-import { matchesGlob } from '../../support/regexp.js';
-import { overlaps } from '../../support/spans.js';
-import type { Text } from '../../support/text.js';
-import { listForcedBases } from './basis.js';
-import { crossCheck } from './cross-check.js';
-import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
-import { languageOfFile, needsFrontend } from '../../workspace/languages.js';
-import { judgeLock, judgeWithoutTable } from './obligations.js';
-import type { Model } from '../interfaces.js';
-import type { FileSummary, Finding, Gap, Location, Lock, LockFragment, Role, Use } from '../records/index.js';
-import { createGap, isAdvisory } from '../records/texts.js';
+import { locationOf } from '../../frontends/parse/lines.ts';
+import { distinct, groupBy } from '../../support/groups.ts';
+import { once } from '../../support/once.ts';
+import { matchesGlob } from '../../support/regexp.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { Text } from '../../support/text.ts';
+import { listForcedBases } from './basis.ts';
+import { crossCheck } from './cross-check.ts';
+import { compareLocations, idOfLocation, mergeFragments } from './fragments.ts';
+import { languageOfFile, needsFrontend } from '../../workspace/languages.ts';
+import { judgeLock, judgeWithoutTable } from './obligations.ts';
+import type { Model } from '../interfaces.ts';
+import type { FileSummary, Finding, Gap, Location, Lock, LockFragment, Role, Use } from '../records/index.ts';
+import { createGap, isAdvisory } from '../records/texts.ts';
 
 type SummaryOf = (path: string, asksCallers?: boolean) => FileSummary;
 

@@ -7,10 +7,10 @@ import {
   type BasisName,
   type Obligation,
 } from 'lockproof-engine';
-import { distinct } from '../../support/groups.js';
-import { annotationFor } from '../../semantic/syntax/annotations.js';
-import { fill, type Text } from '../../support/text.js';
-import { createBasis } from './basis.js';
+import { distinct } from '../../support/groups.ts';
+import { annotationFor } from '../../semantic/syntax/annotations.ts';
+import { fill, type Text } from '../../support/text.ts';
+import { createBasis } from './basis.ts';
 import type {
   Basis,
   Finding,
@@ -20,9 +20,9 @@ import type {
   LockFragment,
   ObligationRow,
   Refutation,
-} from '../records/index.js';
-import { GAP_REMEDIES, SAY_WHETHER_LOCK } from '../records/remedies.js';
-import { createGap, isAdvisory, isAssumption, obligationsOfGap, wordGap } from '../records/texts.js';
+} from '../records/index.ts';
+import { GAP_REMEDIES, SAY_WHETHER_LOCK } from '../records/remedies.ts';
+import { createGap, isAdvisory, isAssumption, obligationsOfGap, wordGap } from '../records/texts.ts';
 
 type Table = Pick<Lock, 'basis' | 'gaps' | 'obligations' | 'verdict'>;
 

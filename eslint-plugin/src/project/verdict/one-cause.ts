@@ -4,13 +4,13 @@
  */
 import type { Defect, Finding } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../locks/index.js';
-import { findFile } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
-import { attempt } from '../../workspace/errors.js';
-import { isReportedAtHome } from './adopted.js';
-import { idOfNode, listCallers } from './caller-runs.js';
-import type { OpenFile } from '../interfaces.js';
+import type { FileLock } from '../../locks/index.ts';
+import { findFile } from '../../semantic/sources.ts';
+import type { Node } from '../../support/types.ts';
+import { attempt } from '../../workspace/errors.ts';
+import { isReportedAtHome } from './adopted.ts';
+import { idOfNode, listCallers } from './caller-runs.ts';
+import type { OpenFile } from '../interfaces.ts';
 
 /**
  * The engine places these defects in the analysed file, so a place inside a helper becomes the helper's call. Each row names the place

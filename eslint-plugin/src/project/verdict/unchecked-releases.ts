@@ -3,13 +3,13 @@
  * acquires, works and releases in one request shows that the reply matters.
  */
 import { comparesToken, isSameRequest, type Sighting } from 'lockproof-engine';
-import type { FileLock, TracedCommand } from '../../locks/index.js';
-import { mayDropReply } from '../../semantic/flow/replies.js';
-import { findFile } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
-import { locksOfCallers } from '../helpers/token-callers.js';
-import type { OpenFile } from '../interfaces.js';
-import { findCommand, idOfNode } from './caller-runs.js';
+import type { FileLock, TracedCommand } from '../../locks/index.ts';
+import { mayDropReply } from '../../semantic/flow/replies.ts';
+import { findFile } from '../../semantic/sources.ts';
+import type { Node } from '../../support/types.ts';
+import { locksOfCallers } from '../helpers/token-callers.ts';
+import type { OpenFile } from '../interfaces.ts';
+import { findCommand, idOfNode } from './caller-runs.ts';
 
 /** The calls that drop the reply of a caller's section, although this file takes their lock for a hold or a leadership. */
 export function findUncheckedInSections(file: OpenFile): Set<Node> {

@@ -1,11 +1,11 @@
 /** The functions of the platform and of id packages that have no side effect, with the types of their results. */
-import { calledOn, calleeName, stringValue, unwrap } from '../syntax/ast.js';
+import { calledOn, calleeName, stringValue, unwrap } from '../syntax/ast.ts';
 import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { propertyName } from 'lockproof-engine/syntax';
-import { importOf } from '../resolution/values.js';
-import type { CallExpression, Node } from '../../support/types.js';
-import { targetOf } from '../resolution/definitions.js';
-import { bindingOf } from '../syntax/variables.js';
+import { importOf } from '../resolution/values.ts';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { targetOf } from '../resolution/definitions.ts';
+import { bindingOf } from '../syntax/variables.ts';
 
 type Result = 'bytes' | 'number' | 'string';
 

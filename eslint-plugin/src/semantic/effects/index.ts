@@ -1,10 +1,10 @@
 /** What a piece of code does that a fix may neither skip nor delay. */
 import { contains } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { isInvocation } from '../syntax/functions.js';
-import { isLogCall } from './logging.js';
-import { isPure } from './purity.js';
-import { nodesIn } from '../sources.js';
+import type { Node } from '../../support/types.ts';
+import { isInvocation } from '../syntax/functions.ts';
+import { isLogCall } from './logging.ts';
+import { isPure } from './purity.ts';
+import { nodesIn } from '../sources.ts';
 
 /** The calls and changes in a piece of code, apart from logging. */
 export function listEffects(code: Node): Node[] {

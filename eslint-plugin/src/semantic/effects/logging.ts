@@ -4,7 +4,7 @@
  */
 import { isLogApi, isLogMethod } from 'lockproof-engine/logging';
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import type { CallExpression, Node } from '../../support/types.js';
+import type { CallExpression, Node } from '../../support/types.ts';
 import {
   calledOn,
   calleeName,
@@ -15,17 +15,17 @@ import {
   textWithHoles,
   unwrap,
   wrapped,
-} from '../syntax/ast.js';
-import { qualifiedNameOf } from './built-ins.js';
-import { isCollection } from '../redis/clients.js';
-import { replyNode } from '../redis/commands.js';
-import { isEmptyValue, targetOf, valuesOf, type Definition } from '../resolution/definitions.js';
-import { isInvocation, resultsOf, type Invocation } from '../syntax/functions.js';
-import { memoize } from '../memoize.js';
-import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.js';
-import { nodesIn } from '../sources.js';
-import { resolve } from '../resolution/values.js';
-import { bindingOf } from '../syntax/variables.js';
+} from '../syntax/ast.ts';
+import { qualifiedNameOf } from './built-ins.ts';
+import { isCollection } from '../redis/clients.ts';
+import { replyNode } from '../redis/commands.ts';
+import { isEmptyValue, targetOf, valuesOf, type Definition } from '../resolution/definitions.ts';
+import { isInvocation, resultsOf, type Invocation } from '../syntax/functions.ts';
+import { memoize } from '../memoize.ts';
+import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.ts';
+import { nodesIn } from '../sources.ts';
+import { resolve } from '../resolution/values.ts';
+import { bindingOf } from '../syntax/variables.ts';
 
 /** Heuristic: `logger.warn`, `Warnf` in Go, or a function `logRefusal`. Alone, it must not make a fix safe. */
 export function isNamedAsLog(call: CallExpression): boolean {

@@ -1,10 +1,10 @@
 /** The time after which a serverless platform ends a route. It bounds the work under a lock, but does not measure it. */
 import { boundNames, declaratorsOf } from 'lockproof-engine/syntax';
-import type { Node, Program } from '../../support/types.js';
-import { configuredMaxDuration } from '../../workspace/vercel.js';
-import { propertyValue } from '../syntax/ast.js';
-import { fileOf } from '../sources.js';
-import { resolve } from '../resolution/values.js';
+import type { Node, Program } from '../../support/types.ts';
+import { configuredMaxDuration } from '../../workspace/vercel.ts';
+import { propertyValue } from '../syntax/ast.ts';
+import { fileOf } from '../sources.ts';
+import { resolve } from '../resolution/values.ts';
 
 /** Reads `export const maxDuration`, `export const config = { maxDuration }`, or else `vercel.json`. Null if there is no limit. */
 export function maxDurationMsOf(program: Program): number | null {

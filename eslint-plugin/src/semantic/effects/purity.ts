@@ -1,11 +1,11 @@
 /** Which expressions a fix may move or drop. */
-import { calledOn, calleeName } from '../syntax/ast.js';
-import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.js';
-import { targetOf } from '../resolution/definitions.js';
-import { memoize } from '../memoize.js';
-import { hasNodeOfType, nodesIn } from '../sources.js';
-import { hasType } from '../types/infer.js';
-import type { CallExpression, Node, TSESTree } from '../../support/types.js';
+import { calledOn, calleeName } from '../syntax/ast.ts';
+import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.ts';
+import { targetOf } from '../resolution/definitions.ts';
+import { memoize } from '../memoize.ts';
+import { hasNodeOfType, nodesIn } from '../sources.ts';
+import { hasType } from '../types/infer.ts';
+import type { CallExpression, Node, TSESTree } from '../../support/types.ts';
 
 /** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
 export const isPure = (expression: Node): boolean =>

@@ -6,15 +6,15 @@ import {
   rejectionHandlerOf,
   someOwnNode,
 } from 'lockproof-engine/syntax';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { memoize } from '../memoize.js';
-import { IMPORTS } from '../reach.js';
-import { valuesOf } from '../resolution/definitions.js';
-import { calleeName, unwrap } from '../syntax/ast.js';
-import { resultsOf } from '../syntax/functions.js';
-import { qualifiedNameOf } from './built-ins.js';
-import { isLogCall, isNamedAsLog } from './logging.js';
-import { isPure } from './purity.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { memoize } from '../memoize.ts';
+import { IMPORTS } from '../reach.ts';
+import { valuesOf } from '../resolution/definitions.ts';
+import { calleeName, unwrap } from '../syntax/ast.ts';
+import { resultsOf } from '../syntax/functions.ts';
+import { qualifiedNameOf } from './built-ins.ts';
+import { isLogCall, isNamedAsLog } from './logging.ts';
+import { isPure } from './purity.ts';
 
 /** Null if the callee is no function of the project. A logger counts as one that cannot fail. */
 export function mayReject(call: CallExpression): boolean | null {

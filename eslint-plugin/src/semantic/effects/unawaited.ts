@@ -1,8 +1,8 @@
 /** Work that a `finally` does not wait for. */
-import type { CallExpression, Node } from '../../support/types.js';
-import { resultsOf } from '../syntax/functions.js';
-import { annotationOf, isPromiseType } from '../types/type-annotations.js';
-import { functionOf, unwrap } from '../syntax/ast.js';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { resultsOf } from '../syntax/functions.ts';
+import { annotationOf, isPromiseType } from '../types/type-annotations.ts';
+import { functionOf, unwrap } from '../syntax/ast.ts';
 import {
   contains,
   isFunction,
@@ -10,8 +10,8 @@ import {
   listFinalizedTries,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { targetOf } from '../resolution/definitions.js';
-import { FILE } from '../reach.js';
+import { targetOf } from '../resolution/definitions.ts';
+import { FILE } from '../reach.ts';
 
 /** `try { return run(async () => …); } finally { await release(); }` releases while `run` is at work. */
 export function workLeftBehind(release: Node): CallExpression[] {

@@ -1,7 +1,7 @@
 /** Forward data flow over the syntax of one function: visits its expressions in execution order, and joins the states of its paths. */
 import { childrenOf, findJumpTarget, isFunction } from 'lockproof-engine/syntax';
-import type { Node, TSESTree } from '../../support/types.js';
-import { bounded } from '../budget.js';
+import type { Node, TSESTree } from '../../support/types.ts';
+import { bounded } from '../budget.ts';
 
 interface FlowAnalysis<State> {
   /** The state after a node, given that after its operands. It sees the nodes of a loop twice, and none of a nested function. */

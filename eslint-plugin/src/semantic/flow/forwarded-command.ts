@@ -1,14 +1,14 @@
 /** Finds the command behind the outer layer of a store: the DEL that `drop(key) { return adapter.drop(key); }` leads to. */
 import { contains } from 'lockproof-engine/syntax';
-import type { CallExpression, Node } from '../../support/types.js';
-import type { RedisCommand } from '../redis/commands.js';
-import { resolve } from '../resolution/values.js';
-import { targetsOf } from '../resolution/targets.js';
-import { commandsIn, nodesOfType } from '../sources.js';
-import { senderOf } from '../syntax/functions.js';
-import { bindingOf, readsOf, variableNamesIn } from '../syntax/variables.js';
-import { findKeySource, withoutSpread } from './key-lists.js';
-import { logCallAround } from './trace.js';
+import type { CallExpression, Node } from '../../support/types.ts';
+import type { RedisCommand } from '../redis/commands.ts';
+import { resolve } from '../resolution/values.ts';
+import { targetsOf } from '../resolution/targets.ts';
+import { commandsIn, nodesOfType } from '../sources.ts';
+import { senderOf } from '../syntax/functions.ts';
+import { bindingOf, readsOf, variableNamesIn } from '../syntax/variables.ts';
+import { findKeySource, withoutSpread } from './key-lists.ts';
+import { logCallAround } from './trace.ts';
 
 export interface ForwardedCommand {
   readonly call: CallExpression;

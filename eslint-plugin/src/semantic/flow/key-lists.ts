@@ -1,13 +1,13 @@
 /** Finds the parameter whose list of keys a store's function sends, as a whole or item by item. */
 import { contains } from 'lockproof-engine/syntax';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { resolve } from '../resolution/values.js';
-import { fileOf } from '../sources.js';
-import { calledOn, calleeName, functionOf } from '../syntax/ast.js';
-import { isInvocation, listOfItem, parametersOf, type Invocation } from '../syntax/functions.js';
-import { bindingOf, gainsElements, variableNamesIn } from '../syntax/variables.js';
-import { copiesList, findStringArgument, type StringArgument } from './string-argument.js';
-import { memoize } from '../memoize.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { resolve } from '../resolution/values.ts';
+import { fileOf } from '../sources.ts';
+import { calledOn, calleeName, functionOf } from '../syntax/ast.ts';
+import { isInvocation, listOfItem, parametersOf, type Invocation } from '../syntax/functions.ts';
+import { bindingOf, gainsElements, variableNamesIn } from '../syntax/variables.ts';
+import { copiesList, findStringArgument, type StringArgument } from './string-argument.ts';
+import { memoize } from '../memoize.ts';
 
 /** The parameter that a key, or a list of keys, is made of. */
 export const findKeySource = (key: Node): StringArgument | null =>

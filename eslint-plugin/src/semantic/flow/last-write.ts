@@ -1,8 +1,8 @@
 /** Finds what a parameter holds where its function gives it a new value, as in ``key = `${prefix}:${key}` ``. */
-import type { Node } from '../../support/types.js';
-import { functionOf } from '../syntax/ast.js';
-import { declaredParameterOf } from '../syntax/functions.js';
-import { writesOf } from '../syntax/variables.js';
+import type { Node } from '../../support/types.ts';
+import { functionOf } from '../syntax/ast.ts';
+import { declaredParameterOf } from '../syntax/functions.ts';
+import { writesOf } from '../syntax/variables.ts';
 
 /**
  * The expression that was last assigned to a parameter before a read, or `argument` if none was. Null for any other variable, and if

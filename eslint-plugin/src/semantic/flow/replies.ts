@@ -1,8 +1,8 @@
 /** How the code uses the reply of a command. */
 import { ancestorsInFunction, isOfType } from 'lockproof-engine/syntax';
-import type { CallExpression, Node } from '../../support/types.js';
-import { replyNode } from '../redis/commands.js';
-import { readsOfName } from '../syntax/variables.js';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { replyNode } from '../redis/commands.ts';
+import { readsOfName } from '../syntax/variables.ts';
 
 /** True if the reply, or the variable that holds it, occurs in the condition of an `if`. */
 export function isReplyTested(call: CallExpression): boolean {

@@ -1,14 +1,14 @@
 /** How code consumes the reply of a call, and what its branches imply about that reply. */
-import { calleeName, functionOf, isCallOf, parentOf, unwrap, wrapped } from '../syntax/ast.js';
+import { calleeName, functionOf, isCallOf, parentOf, unwrap, wrapped } from '../syntax/ast.ts';
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { replyNode } from '../redis/commands.js';
-import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../support/types.js';
-import { isEmptyValue, targetOf } from '../resolution/definitions.js';
-import { chainedCall, resultsOf } from '../syntax/functions.js';
-import { memoize } from '../memoize.js';
-import { callersOf } from '../resolution/references.js';
-import { findFile, nodesIn, textOf } from '../sources.js';
-import { bindingOf, readsOf } from '../syntax/variables.js';
+import { replyNode } from '../redis/commands.ts';
+import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../support/types.ts';
+import { isEmptyValue, targetOf } from '../resolution/definitions.ts';
+import { chainedCall, resultsOf } from '../syntax/functions.ts';
+import { memoize } from '../memoize.ts';
+import { callersOf } from '../resolution/references.ts';
+import { findFile, nodesIn, textOf } from '../sources.ts';
+import { bindingOf, readsOf } from '../syntax/variables.ts';
 
 /** An expression that is truthy exactly when the call succeeded, or exactly when it did not. */
 export interface Test {

@@ -7,7 +7,7 @@
  * A variable that a loop or a closure writes is unknown, and so is a list that other code may change.
  */
 import { alwaysExits, ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../support/types.js';
+import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../support/types.ts';
 import {
   calledOn,
   calleeName,
@@ -16,16 +16,16 @@ import {
   textWithHoles,
   unwrap,
   wrapped,
-} from '../syntax/ast.js';
-import { argumentOfJson, qualifiedNameOf, TYPE_TESTS } from '../effects/built-ins.js';
-import { targetOf } from '../resolution/definitions.js';
-import { dropsOnlyEmpty } from '../strings/builders.js';
-import { isInvocation, parametersOf, patternOf, senderOf, type Invocation } from '../syntax/functions.js';
-import { conditionsOf, isEquality, type Condition } from './reply-uses.js';
-import { fileOf } from '../sources.js';
-import { logCallAround } from './trace.js';
-import { bindingOf, readsOf, writesOf } from '../syntax/variables.js';
-import { bounded } from '../budget.js';
+} from '../syntax/ast.ts';
+import { argumentOfJson, qualifiedNameOf, TYPE_TESTS } from '../effects/built-ins.ts';
+import { targetOf } from '../resolution/definitions.ts';
+import { dropsOnlyEmpty } from '../strings/builders.ts';
+import { isInvocation, parametersOf, patternOf, senderOf, type Invocation } from '../syntax/functions.ts';
+import { conditionsOf, isEquality, type Condition } from './reply-uses.ts';
+import { fileOf } from '../sources.ts';
+import { logCallAround } from './trace.ts';
+import { bindingOf, readsOf, writesOf } from '../syntax/variables.ts';
+import { bounded } from '../budget.ts';
 
 type Form = 'list' | 'string';
 

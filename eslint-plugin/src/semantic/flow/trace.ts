@@ -10,10 +10,10 @@ import {
   parentOf,
   stringValue,
   unwrap,
-} from '../syntax/ast.js';
-import type { Node, TSESTree } from '../../support/types.js';
-import { implementationsOf } from '../resolution/targets.js';
-import { targetOf, valuesOf } from '../resolution/definitions.js';
+} from '../syntax/ast.ts';
+import type { Node, TSESTree } from '../../support/types.ts';
+import { implementationsOf } from '../resolution/targets.ts';
+import { targetOf, valuesOf } from '../resolution/definitions.ts';
 import {
   asParameter,
   invocationOf,
@@ -22,15 +22,15 @@ import {
   patternOf,
   VISITS_ITEMS,
   type Invocation,
-} from '../syntax/functions.js';
-import { isLogCall } from '../effects/logging.js';
-import { PROJECT, WITHOUT_CALLERS } from '../reach.js';
-import { referencesTo } from '../resolution/references.js';
-import { isEverydayName } from '../searches.js';
-import type { CallStack } from '../strings/evaluate.js';
-import { fileOf, nodesByName, projectOf, SearchTooLarge, spanOf } from '../sources.js';
-import { bindingOf, isAppendedTo, readsOf } from '../syntax/variables.js';
-import { qualifiedNameOf, TYPE_TESTS } from '../effects/built-ins.js';
+} from '../syntax/functions.ts';
+import { isLogCall } from '../effects/logging.ts';
+import { PROJECT, WITHOUT_CALLERS } from '../reach.ts';
+import { referencesTo } from '../resolution/references.ts';
+import { isEverydayName } from '../searches.ts';
+import type { CallStack } from '../strings/evaluate.ts';
+import { fileOf, nodesByName, projectOf, SearchTooLarge, spanOf } from '../sources.ts';
+import { bindingOf, isAppendedTo, readsOf } from '../syntax/variables.ts';
+import { qualifiedNameOf, TYPE_TESTS } from '../effects/built-ins.ts';
 
 export interface Flow {
   readonly node: Node;

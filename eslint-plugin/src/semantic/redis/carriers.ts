@@ -11,13 +11,13 @@ import {
   type ClientLibrary,
 } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { dependsOn, installedMajor } from '../../workspace/packages.js';
-import type { Reach } from '../reach.js';
-import { valuesOf, type Definition } from '../resolution/definitions.js';
-import { resolve } from '../resolution/values.js';
-import { findFile, importsReach } from '../sources.js';
-import { calleeName } from '../syntax/ast.js';
+import type { Node } from '../../support/types.ts';
+import { dependsOn, installedMajor } from '../../workspace/packages.ts';
+import type { Reach } from '../reach.ts';
+import { valuesOf, type Definition } from '../resolution/definitions.ts';
+import { resolve } from '../resolution/values.ts';
+import { findFile, importsReach } from '../sources.ts';
+import { calleeName } from '../syntax/ast.ts';
 
 /** The row for the installed version of a package. An unknown version is taken for a current one. */
 export const carrierNamed = (name: string, path: string | undefined): Carrier | undefined =>

@@ -7,18 +7,18 @@ import {
   type ClientLibrary,
 } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { calledOn, calleeName, propertyValue, unwrap, wrapped } from '../syntax/ast.js';
-import { findCarriedClient } from './carriers.js';
-import { declaredLibrary } from '../types/declared.js';
-import { instantiate, valuesOf, type Definition } from '../resolution/definitions.js';
-import { isInvocation } from '../syntax/functions.js';
-import { injectedTokenOf, providedFor } from '../resolution/injection.js';
-import { FILE, IMPORTS, type Reach } from '../reach.js';
-import { referencesTo } from '../resolution/references.js';
-import { annotationOf, namedType } from '../types/type-annotations.js';
-import { resolve } from '../resolution/values.js';
-import { closureOf } from '../../support/groups.js';
+import type { Node } from '../../support/types.ts';
+import { calledOn, calleeName, propertyValue, unwrap, wrapped } from '../syntax/ast.ts';
+import { findCarriedClient } from './carriers.ts';
+import { declaredLibrary } from '../types/declared.ts';
+import { instantiate, valuesOf, type Definition } from '../resolution/definitions.ts';
+import { isInvocation } from '../syntax/functions.ts';
+import { injectedTokenOf, providedFor } from '../resolution/injection.ts';
+import { FILE, IMPORTS, type Reach } from '../reach.ts';
+import { referencesTo } from '../resolution/references.ts';
+import { annotationOf, namedType } from '../types/type-annotations.ts';
+import { resolve } from '../resolution/values.ts';
+import { closureOf } from '../../support/groups.ts';
 
 /**
  * `lookAlike` never reaches Redis, like a Map. `adapter` may, but not with a library's own methods: the project's class, a cache,

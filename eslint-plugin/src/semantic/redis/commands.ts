@@ -2,8 +2,8 @@
 import { isWrittenAsRaw, parseOptions, type Wrapper } from 'lockproof-engine';
 import { NOT_REDIS_NAMES, propertiesOf } from 'lockproof-engine/clients';
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.js';
-import type { LockproofSettings } from '../../workspace/settings.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.ts';
+import type { LockproofSettings } from '../../workspace/settings.ts';
 import {
   calledOn,
   calleeName,
@@ -13,17 +13,17 @@ import {
   stringValue,
   unwrap,
   wrapped,
-} from '../syntax/ast.js';
+} from '../syntax/ast.ts';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { clientOf } from './clients.js';
-import { NO_OPTIONS, readSetOptions, type SetOptions } from './options.js';
-import { scriptOf, type CustomCommand, type ScriptSource, type ScriptTable } from './scripts.js';
-import type { RuntimeOp } from './runtime-calls.js';
-import { resolve, soleValueOf } from '../resolution/values.js';
-import { bindingOf, readsOf } from '../syntax/variables.js';
-import { wrapperNamed } from '../../workspace/wrappers.js';
-import { FILE } from '../reach.js';
-import { nodesIn, sourceOf, textOf } from '../sources.js';
+import { clientOf } from './clients.ts';
+import { NO_OPTIONS, readSetOptions, type SetOptions } from './options.ts';
+import { scriptOf, type CustomCommand, type ScriptSource, type ScriptTable } from './scripts.ts';
+import type { RuntimeOp } from './runtime-calls.ts';
+import { resolve, soleValueOf } from '../resolution/values.ts';
+import { bindingOf, readsOf } from '../syntax/variables.ts';
+import { wrapperNamed } from '../../workspace/wrappers.ts';
+import { FILE } from '../reach.ts';
+import { nodesIn, sourceOf, textOf } from '../sources.ts';
 
 type Op =
   | 'set'

@@ -3,15 +3,15 @@ import { commandSpec } from 'lockproof-engine/commands';
 import { untracked } from 'lockproof-engine/reads';
 import { defineScan, registerScan } from 'lockproof-engine/scans';
 import { calledName } from 'lockproof-engine/syntax';
-import { groupBy } from '../../support/groups.js';
-import { once } from '../../support/once.js';
-import type { CallExpression, Node, Program, SourceCode } from '../../support/types.js';
-import { calledOn, calleeName } from '../syntax/ast.js';
-import { commandName, commandReader, type RedisCommand } from './commands.js';
-import { valuesOf } from '../resolution/definitions.js';
-import { readRuntimeCall } from './runtime-calls.js';
-import { collectScripts } from './scripts.js';
-import { fileOf, findFile, importsReach, textOf, type SourceFile } from '../sources.js';
+import { groupBy } from '../../support/groups.ts';
+import { once } from '../../support/once.ts';
+import type { CallExpression, Node, Program, SourceCode } from '../../support/types.ts';
+import { calledOn, calleeName } from '../syntax/ast.ts';
+import { commandName, commandReader, type RedisCommand } from './commands.ts';
+import { valuesOf } from '../resolution/definitions.ts';
+import { readRuntimeCall } from './runtime-calls.ts';
+import { collectScripts } from './scripts.ts';
+import { fileOf, findFile, importsReach, textOf, type SourceFile } from '../sources.ts';
 
 interface Commands {
   commands: readonly RedisCommand[];

@@ -1,12 +1,12 @@
 /** The clients that a framework or its plugin keeps on an object of its own, where no import leads to their library. */
 import type { ClientLibrary } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { installedMajor } from '../../workspace/packages.js';
-import { unwrap } from '../syntax/ast.js';
-import { valuesOf } from '../resolution/definitions.js';
-import { fileOf } from '../sources.js';
-import { resolve } from '../resolution/values.js';
+import type { Node } from '../../support/types.ts';
+import { installedMajor } from '../../workspace/packages.ts';
+import { unwrap } from '../syntax/ast.ts';
+import { valuesOf } from '../resolution/definitions.ts';
+import { fileOf } from '../sources.ts';
+import { resolve } from '../resolution/values.ts';
 
 /** Each with the documented path of its client. All of them make clients of ioredis. */
 const PLUGINS = {

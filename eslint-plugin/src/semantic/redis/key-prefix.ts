@@ -2,14 +2,14 @@
 import { FIRST_WITH_KEY_PREFIX, libraryOfPackage } from 'lockproof-engine/clients';
 import { defineScan } from 'lockproof-engine/scans';
 import { ancestorsOf, isOfType, propertyName } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { dependsOn, installedMajor } from '../../workspace/packages.js';
-import { PROJECT } from '../reach.js';
-import { isEmptyValue, valuesOf } from '../resolution/definitions.js';
-import { importOf } from '../resolution/values.js';
-import { fileOf, nodesOfType, searchPrograms, trySearch } from '../sources.js';
-import { calledOn, calleeName } from '../syntax/ast.js';
-import { isInvocation } from '../syntax/functions.js';
+import type { Node } from '../../support/types.ts';
+import { dependsOn, installedMajor } from '../../workspace/packages.ts';
+import { PROJECT } from '../reach.ts';
+import { isEmptyValue, valuesOf } from '../resolution/definitions.ts';
+import { importOf } from '../resolution/values.ts';
+import { fileOf, nodesOfType, searchPrograms, trySearch } from '../sources.ts';
+import { calledOn, calleeName } from '../syntax/ast.ts';
+import { isInvocation } from '../syntax/functions.ts';
 
 export const isSendCommand = (call: Node): boolean =>
   call.type === 'CallExpression' && calleeName(call) === 'sendCommand';

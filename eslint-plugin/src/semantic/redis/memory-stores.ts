@@ -1,14 +1,14 @@
 /** Tells a backend that keeps its keys in the process from a Redis client, although the two have the same methods. */
 import { isFunction } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { resultOfBuiltIn } from '../effects/built-ins.js';
-import { isLogCall } from '../effects/logging.js';
-import { memoize } from '../memoize.js';
-import { IMPLEMENTERS, RECEIVERS, type Reach } from '../reach.js';
-import { select, valuesOf, type Definition } from '../resolution/definitions.js';
-import { nodesIn } from '../sources.js';
-import { calledOn, calleeName } from '../syntax/ast.js';
-import { isCollection } from './clients.js';
+import type { Node } from '../../support/types.ts';
+import { resultOfBuiltIn } from '../effects/built-ins.ts';
+import { isLogCall } from '../effects/logging.ts';
+import { memoize } from '../memoize.ts';
+import { IMPLEMENTERS, RECEIVERS, type Reach } from '../reach.ts';
+import { select, valuesOf, type Definition } from '../resolution/definitions.ts';
+import { nodesIn } from '../sources.ts';
+import { calledOn, calleeName } from '../syntax/ast.ts';
+import { isCollection } from './clients.ts';
 
 /** True if the receiver is of a class of the project, and neither that class nor a subclass lets the method leave the process. */
 export function isMemoryStore(receiver: Node, method: string): boolean {

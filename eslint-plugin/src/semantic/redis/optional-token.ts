@@ -6,19 +6,19 @@
  */
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { calleeName, propertyValuesOf, stringValue, unwrap } from '../syntax/ast.js';
-import { qualifiedNameOf } from '../effects/built-ins.js';
-import { commandName, type RedisCommand } from './commands.js';
-import { isEmptyValue } from '../resolution/definitions.js';
-import type { Invocation } from '../syntax/functions.js';
-import { argumentFor, defaultOf, inputOf, isSameInput, type Input } from '../syntax/inputs.js';
-import { isLogCall } from '../effects/logging.js';
-import { conditionsAround, isEquality, splitCondition } from '../flow/reply-uses.js';
-import { commandAt, fileOf, nodesIn, textOf } from '../sources.js';
-import { targetsOf } from '../resolution/targets.js';
-import { resolve } from '../resolution/values.js';
-import { memoize } from '../memoize.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { calleeName, propertyValuesOf, stringValue, unwrap } from '../syntax/ast.ts';
+import { qualifiedNameOf } from '../effects/built-ins.ts';
+import { commandName, type RedisCommand } from './commands.ts';
+import { isEmptyValue } from '../resolution/definitions.ts';
+import type { Invocation } from '../syntax/functions.ts';
+import { argumentFor, defaultOf, inputOf, isSameInput, type Input } from '../syntax/inputs.ts';
+import { isLogCall } from '../effects/logging.ts';
+import { conditionsAround, isEquality, splitCondition } from '../flow/reply-uses.ts';
+import { commandAt, fileOf, nodesIn, textOf } from '../sources.ts';
+import { targetsOf } from '../resolution/targets.ts';
+import { resolve } from '../resolution/values.ts';
+import { memoize } from '../memoize.ts';
 
 interface TokenBranch {
   readonly input: Input;

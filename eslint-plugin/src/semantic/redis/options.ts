@@ -2,7 +2,7 @@
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { keywordOfChoice, SET_OPTIONS, type Spelling } from 'lockproof-engine/clients';
 import { defineScan } from 'lockproof-engine/scans';
-import type { Node, TSESTree } from '../../support/types.js';
+import type { Node, TSESTree } from '../../support/types.ts';
 import {
   calleeName,
   isCallback,
@@ -11,11 +11,11 @@ import {
   propertyValue,
   stringValue,
   unwrap,
-} from '../syntax/ast.js';
-import { nodesIn, sourceOf, textOf } from '../sources.js';
-import { resolve } from '../resolution/values.js';
-import { bindingOf, gainsElements, readsOfName } from '../syntax/variables.js';
-import { bounded } from '../budget.js';
+} from '../syntax/ast.ts';
+import { nodesIn, sourceOf, textOf } from '../sources.ts';
+import { resolve } from '../resolution/values.ts';
+import { bindingOf, gainsElements, readsOfName } from '../syntax/variables.ts';
+import { bounded } from '../budget.ts';
 
 type Unit = 's' | 'ms' | 'unix';
 

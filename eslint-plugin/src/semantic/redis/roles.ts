@@ -1,6 +1,6 @@
 /** The role of a command that no trace has executed. */
 import { commandSpec, roleOfKind, type Role } from 'lockproof-engine/commands';
-import type { RedisCommand } from './commands.js';
+import type { RedisCommand } from './commands.ts';
 
 /** Helpers from the settings, and the runtime's functions. */
 const FUNCTION_ROLES: Partial<Record<RedisCommand['op'], Role>> = {

@@ -1,13 +1,13 @@
 /** Calls of our own runtime as the commands that they stand for: `tryAcquireLease(…)`, `locks.withLock(…)`, `lease.renew()`. */
-import type { CallExpression, Node } from '../../support/types.js';
-import { calledOn, calleeName, unwrap } from '../syntax/ast.js';
-import { clientOf } from './clients.js';
-import { createCommand, type RedisCommand } from './commands.js';
-import { NO_OPTIONS } from './options.js';
-import { isEmptyValue } from '../resolution/definitions.js';
-import { importOf, resolve } from '../resolution/values.js';
-import { asParameter } from '../syntax/functions.js';
-import { FILE } from '../reach.js';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { calledOn, calleeName, unwrap } from '../syntax/ast.ts';
+import { clientOf } from './clients.ts';
+import { createCommand, type RedisCommand } from './commands.ts';
+import { NO_OPTIONS } from './options.ts';
+import { isEmptyValue } from '../resolution/definitions.ts';
+import { importOf, resolve } from '../resolution/values.ts';
+import { asParameter } from '../syntax/functions.ts';
+import { FILE } from '../reach.ts';
 
 export type RuntimeOp = 'acquireLease' | 'withLock' | 'releaseLease' | 'renewLease';
 

@@ -1,9 +1,9 @@
 /** The constants at the top of a module that hold a Lua script. */
 import { outlineScript } from 'lockproof-engine/lua';
 import { declaratorsOf } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { stringValue } from '../syntax/ast.js';
-import type { SourceFile } from '../sources.js';
+import type { Node } from '../../support/types.ts';
+import { stringValue } from '../syntax/ast.ts';
+import type { SourceFile } from '../sources.ts';
 
 export interface ScriptConstant {
   readonly file: SourceFile;

@@ -1,11 +1,11 @@
 /** The Lua text that reaches eval, evalsha, defineCommand, defineScript, `new Script`. */
 import { holeName } from 'lockproof-engine/lua';
-import type { CallExpression, Node, TSESTree } from '../../support/types.js';
-import { calledOn, calleeName, propertyValue, stringValue, unwrap } from '../syntax/ast.js';
+import type { CallExpression, Node, TSESTree } from '../../support/types.ts';
+import { calledOn, calleeName, propertyValue, stringValue, unwrap } from '../syntax/ast.ts';
 import { propertyName } from 'lockproof-engine/syntax';
-import { isInvocation } from '../syntax/functions.js';
-import { resolve } from '../resolution/values.js';
-import { bounded } from '../budget.js';
+import { isInvocation } from '../syntax/functions.ts';
+import { resolve } from '../resolution/values.ts';
+import { bounded } from '../budget.ts';
 
 export interface ScriptSource {
   /** The Lua text; what JavaScript fills in at run time stands as `__js_0__`, `__js_1__` … */

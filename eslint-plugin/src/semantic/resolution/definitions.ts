@@ -1,5 +1,5 @@
 /** Flow-insensitive points-to analysis across files: what may an expression evaluate to? Declared types stand in for injected values. */
-import { distinct, groupBy } from '../../support/groups.js';
+import { distinct, groupBy } from '../../support/groups.ts';
 import {
   calledOn,
   calleeName,
@@ -9,9 +9,9 @@ import {
   propertyValuesOf,
   stringValue,
   unwrap,
-} from '../syntax/ast.js';
+} from '../syntax/ast.ts';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { lazy } from '../../support/once.js';
+import { lazy } from '../../support/once.ts';
 import type {
   CallExpression,
   ClassNode,
@@ -19,24 +19,24 @@ import type {
   Node,
   Program,
   TSESTree,
-} from '../../support/types.js';
+} from '../../support/types.ts';
 import {
   evaluateAnnotation,
   evaluateType,
   refine,
   refineByCast,
   withSubtypes,
-} from '../types/declared-types.js';
-import { parametersOf, promiseInto, resultsOf } from '../syntax/functions.js';
-import { importModule, memberOf, requireModule } from './members.js';
-import { findMergedMethods } from './merged-methods.js';
-import { callersOf } from './references.js';
-import { findTypeArgumentOf } from '../types/generic-members.js';
-import { contextualParametersOf, declaredResultsOf } from '../types/signatures.js';
-import { findFile, nodesIn } from '../sources.js';
-import { memoizeByReach } from '../memoize.js';
-import { bindingOf, writesOf } from '../syntax/variables.js';
-import { PROJECT, type Reach } from '../reach.js';
+} from '../types/declared-types.ts';
+import { parametersOf, promiseInto, resultsOf } from '../syntax/functions.ts';
+import { importModule, memberOf, requireModule } from './members.ts';
+import { findMergedMethods } from './merged-methods.ts';
+import { callersOf } from './references.ts';
+import { findTypeArgumentOf } from '../types/generic-members.ts';
+import { contextualParametersOf, declaredResultsOf } from '../types/signatures.ts';
+import { findFile, nodesIn } from '../sources.ts';
+import { memoizeByReach } from '../memoize.ts';
+import { bindingOf, writesOf } from '../syntax/variables.ts';
+import { PROJECT, type Reach } from '../reach.ts';
 
 export type Definition =
   /** The expression or declaration that creates the value. */

@@ -7,9 +7,9 @@
  */
 import { defineScan } from 'lockproof-engine/scans';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { escapeRegExp } from '../../support/regexp.js';
-import type { Node, TSESTree } from '../../support/types.js';
-import { calleeName, isClass, propertyValue, stringValue, unwrap } from '../syntax/ast.js';
+import { escapeRegExp } from '../../support/regexp.ts';
+import type { Node, TSESTree } from '../../support/types.ts';
+import { calleeName, isClass, propertyValue, stringValue, unwrap } from '../syntax/ast.ts';
 import {
   evaluateResult,
   instantiate,
@@ -17,12 +17,12 @@ import {
   valuesOf,
   withoutRepeats,
   type Definition,
-} from './definitions.js';
-import { chainedCall } from '../syntax/functions.js';
-import { memoizeByReach } from '../memoize.js';
-import { IMPORTS, type Reach } from '../reach.js';
-import { nodesIn, searchPrograms } from '../sources.js';
-import { matching } from '../../workspace/text-facts.js';
+} from './definitions.ts';
+import { chainedCall } from '../syntax/functions.ts';
+import { memoizeByReach } from '../memoize.ts';
+import { IMPORTS, type Reach } from '../reach.ts';
+import { nodesIn, searchPrograms } from '../sources.ts';
+import { matching } from '../../workspace/text-facts.ts';
 
 const RECIPES = ['useClass', 'useExisting', 'useFactory', 'useToken', 'useValue'];
 export const REGISTERS = ['bind', 'rebind', 'register', 'registerInstance', 'registerSingleton', 'set'];

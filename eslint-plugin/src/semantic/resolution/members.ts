@@ -1,10 +1,10 @@
 /** Resolves members of modules (ESM and CommonJS), classes, object literals and types. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
-import { classOf, isClass, membersOf, objectProperty, stringValue } from '../syntax/ast.js';
-import type { ClassNode, Node, Program, TSESTree } from '../../support/types.js';
-import { listSignatures, soleImplementationOf, type Contract } from '../types/contracts.js';
-import { refine } from '../types/declared-types.js';
+import { classOf, isClass, membersOf, objectProperty, stringValue } from '../syntax/ast.ts';
+import type { ClassNode, Node, Program, TSESTree } from '../../support/types.ts';
+import { listSignatures, soleImplementationOf, type Contract } from '../types/contracts.ts';
+import { refine } from '../types/declared-types.ts';
 import {
   definitionsOf,
   evaluateResult,
@@ -13,13 +13,13 @@ import {
   select,
   UNKNOWN,
   type Definition,
-} from './definitions.js';
-import { patternOf } from '../syntax/functions.js';
-import { fileOf, nodesIn, openProgram, projectOf, sourceOf } from '../sources.js';
-import { closureOf, getOrInsert, groupBy } from '../../support/groups.js';
-import { once } from '../../support/once.js';
-import { FILE, type Reach } from '../reach.js';
-import { memoizeByQuestion, memoizeByReach } from '../memoize.js';
+} from './definitions.ts';
+import { patternOf } from '../syntax/functions.ts';
+import { fileOf, nodesIn, openProgram, projectOf, sourceOf } from '../sources.ts';
+import { closureOf, getOrInsert, groupBy } from '../../support/groups.ts';
+import { once } from '../../support/once.ts';
+import { FILE, type Reach } from '../reach.ts';
+import { memoizeByQuestion, memoizeByReach } from '../memoize.ts';
 
 const PACKAGE_NAME = /^(?:@[\w-]+\/)?\w/;
 

@@ -1,9 +1,9 @@
 /** Moleculer and Vue build an instance from a schema: its `methods`, and those of its `mixins`, are members of `this` in every handler. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node, TSESTree } from '../../support/types.js';
-import { parentOf, propertyValue } from '../syntax/ast.js';
-import { select, valuesOf, type Definition } from './definitions.js';
-import type { Reach } from '../reach.js';
+import type { Node, TSESTree } from '../../support/types.ts';
+import { parentOf, propertyValue } from '../syntax/ast.ts';
+import { select, valuesOf, type Definition } from './definitions.ts';
+import type { Reach } from '../reach.ts';
 
 /**
  * The `methods` object that `this.name` reads.

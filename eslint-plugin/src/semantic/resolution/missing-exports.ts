@@ -1,10 +1,10 @@
 /** Recognises the call of a name that its module does not export. It throws before its arguments go anywhere. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { CallExpression, Node } from '../../support/types.js';
-import { qualifiedNameOf } from '../effects/built-ins.js';
-import { valuesOf } from './definitions.js';
-import { nodesByName } from '../sources.js';
-import { asConstant, bindingOf } from '../syntax/variables.js';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { qualifiedNameOf } from '../effects/built-ins.ts';
+import { valuesOf } from './definitions.ts';
+import { nodesByName } from '../sources.ts';
+import { asConstant, bindingOf } from '../syntax/variables.ts';
 
 export function callsMissingExport({ callee }: CallExpression): boolean {
   const property = asConstant(bindingOf(callee))?.identifiers[0]?.parent;

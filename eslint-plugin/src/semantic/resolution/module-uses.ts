@@ -1,13 +1,13 @@
 /** Finds the code that treats a module's exports as a whole, and so would notice a further one. */
-import { escapeRegExp } from '../../support/regexp.js';
-import type { Node } from '../../support/types.js';
-import { manifestsAbove } from '../../workspace/manifests.js';
-import { matching } from '../../workspace/text-facts.js';
-import { calleeName, stringValue } from '../syntax/ast.js';
-import { invocationOf } from '../syntax/functions.js';
-import { moduleNameOf } from './references.js';
-import { limitSearch, nodesOfType, type SourceFile } from '../sources.js';
-import { bindingOf, readsOf } from '../syntax/variables.js';
+import { escapeRegExp } from '../../support/regexp.ts';
+import type { Node } from '../../support/types.ts';
+import { manifestsAbove } from '../../workspace/manifests.ts';
+import { matching } from '../../workspace/text-facts.ts';
+import { calleeName, stringValue } from '../syntax/ast.ts';
+import { invocationOf } from '../syntax/functions.ts';
+import { moduleNameOf } from './references.ts';
+import { limitSearch, nodesOfType, type SourceFile } from '../sources.ts';
+import { bindingOf, readsOf } from '../syntax/variables.ts';
 
 /**
  * False if a test may replace the module, or if code may list or pass on all of its exports. Any path that ends in the module's name

@@ -2,13 +2,13 @@
 import { propertyName } from 'lockproof-engine/syntax';
 import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
 import { defineScan } from 'lockproof-engine/scans';
-import { groupBy } from '../../support/groups.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import { classOf, isCallOf, isClass, parentOf, wrapped } from '../syntax/ast.js';
-import { resolve } from './values.js';
-import type { ClassNode, FunctionNode, Node, Span } from '../../support/types.js';
-import { signaturesOf } from '../types/contracts.js';
-import { targetOf, valuesOf } from './definitions.js';
+import { groupBy } from '../../support/groups.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import { classOf, isCallOf, isClass, parentOf, wrapped } from '../syntax/ast.ts';
+import { resolve } from './values.ts';
+import type { ClassNode, FunctionNode, Node, Span } from '../../support/types.ts';
+import { signaturesOf } from '../types/contracts.ts';
+import { targetOf, valuesOf } from './definitions.ts';
 import {
   asParameter,
   invocationOf,
@@ -16,7 +16,7 @@ import {
   isOptional,
   parametersOf,
   type Invocation,
-} from '../syntax/functions.js';
+} from '../syntax/functions.ts';
 import {
   fileOf,
   limitSearch,
@@ -26,15 +26,15 @@ import {
   sourceOf,
   spanOf,
   type SourceFile,
-} from '../sources.js';
-import { defineSearch } from '../searches.js';
-import type { TextFilter } from '../../workspace/source-index.js';
-import { isScript } from '../../workspace/languages.js';
-import { dottedNameOf } from './members.js';
-import { memoize, memoizeByReach } from '../memoize.js';
-import { bindingOf, readsOf } from '../syntax/variables.js';
-import { IMPORTS, PROJECT, type Reach } from '../reach.js';
-import { matching } from '../../workspace/text-facts.js';
+} from '../sources.ts';
+import { defineSearch } from '../searches.ts';
+import type { TextFilter } from '../../workspace/source-index.ts';
+import { isScript } from '../../workspace/languages.ts';
+import { dottedNameOf } from './members.ts';
+import { memoize, memoizeByReach } from '../memoize.ts';
+import { bindingOf, readsOf } from '../syntax/variables.ts';
+import { IMPORTS, PROJECT, type Reach } from '../reach.ts';
+import { matching } from '../../workspace/text-facts.ts';
 
 /** Which files a search reads: the likely ones, all that have the name, or those of a list. */
 type Extent = 'quick' | 'exhaustive' | readonly string[];

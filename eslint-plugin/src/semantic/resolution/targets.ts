@@ -5,10 +5,10 @@
  */
 import { defineScan } from 'lockproof-engine/scans';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { escapeRegExp } from '../../support/regexp.js';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { calledOn, calleeName, isCallOf, isClass, isOfThis, stringValue, unwrap } from '../syntax/ast.js';
-import { qualifiedNameOf } from '../effects/built-ins.js';
+import { escapeRegExp } from '../../support/regexp.ts';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { calledOn, calleeName, isCallOf, isClass, isOfThis, stringValue, unwrap } from '../syntax/ast.ts';
+import { qualifiedNameOf } from '../effects/built-ins.ts';
 import {
   listSignatures,
   maySatisfy,
@@ -17,13 +17,13 @@ import {
   signaturesOf,
   subtypesOf,
   supertypesOf,
-} from '../types/contracts.js';
-import { functionsAmong, select, targetOf, valuesOf, type Definition } from './definitions.js';
-import { invocationOf } from '../syntax/functions.js';
-import { memoize } from '../memoize.js';
-import { DISPATCH, PROJECT } from '../reach.js';
-import { nodesIn, searchPrograms } from '../sources.js';
-import { matching } from '../../workspace/text-facts.js';
+} from '../types/contracts.ts';
+import { functionsAmong, select, targetOf, valuesOf, type Definition } from './definitions.ts';
+import { invocationOf } from '../syntax/functions.ts';
+import { memoize } from '../memoize.ts';
+import { DISPATCH, PROJECT } from '../reach.ts';
+import { nodesIn, searchPrograms } from '../sources.ts';
+import { matching } from '../../workspace/text-facts.ts';
 
 export interface Targets {
   readonly functions: readonly FunctionNode[];

@@ -1,12 +1,12 @@
 /** Questions about an expression that have one answer within its file. `definitions.ts` lists all that it may be. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { unwrap } from '../syntax/ast.js';
-import { isEmptyValue, valuesOf } from './definitions.js';
-import { promiseInto } from '../syntax/functions.js';
-import { storedIn } from './members.js';
-import { FILE } from '../reach.js';
-import { bindingOf, writesOf } from '../syntax/variables.js';
+import type { Node } from '../../support/types.ts';
+import { unwrap } from '../syntax/ast.ts';
+import { isEmptyValue, valuesOf } from './definitions.ts';
+import { promiseInto } from '../syntax/functions.ts';
+import { storedIn } from './members.ts';
+import { FILE } from '../reach.ts';
+import { bindingOf, writesOf } from '../syntax/variables.ts';
 
 /** The only expression that a variable, a field or a member of a constant is given, apart from a placeholder such as `null`. */
 export function soleValueOf(expression: Node): Node | null {

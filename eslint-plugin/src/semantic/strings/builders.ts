@@ -9,17 +9,17 @@ import {
   type FunctionNode,
 } from 'lockproof-engine/syntax';
 import { isKeyBuilderName } from 'lockproof-engine/vocabulary';
-import { escapeRegExp } from '../../support/regexp.js';
-import { matching } from '../../workspace/text-facts.js';
-import type { CallExpression, Node } from '../../support/types.js';
-import { calledOn, calleeName, rootOf, stringValue, unwrap } from '../syntax/ast.js';
-import { isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.js';
-import { asParameter, resultsOf } from '../syntax/functions.js';
-import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.js';
-import { defineSearch, isEverydayName } from '../searches.js';
-import { nodesIn, openProgram, projectOf } from '../sources.js';
-import { qualifiedNameOf } from '../effects/built-ins.js';
-import { isEquality, widenTest } from '../flow/reply-uses.js';
+import { escapeRegExp } from '../../support/regexp.ts';
+import { matching } from '../../workspace/text-facts.ts';
+import type { CallExpression, Node } from '../../support/types.ts';
+import { calledOn, calleeName, rootOf, stringValue, unwrap } from '../syntax/ast.ts';
+import { isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.ts';
+import { asParameter, resultsOf } from '../syntax/functions.ts';
+import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.ts';
+import { defineSearch, isEverydayName } from '../searches.ts';
+import { nodesIn, openProgram, projectOf } from '../sources.ts';
+import { qualifiedNameOf } from '../effects/built-ins.ts';
+import { isEquality, widenTest } from '../flow/reply-uses.ts';
 
 export function builderOf(call: CallExpression, reach = PROJECT): FunctionNode | null {
   const skipsCallers = !!reach.callers && (isMethodOfPrimitive(call) || isSuppliedByManyFiles(call));

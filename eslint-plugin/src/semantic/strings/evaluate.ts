@@ -9,12 +9,12 @@ import {
   propertyValue,
   stringValue,
   unwrap,
-} from '../syntax/ast.js';
+} from '../syntax/ast.ts';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { builderOf, dropsOnlyEmpty } from './builders.js';
-import { resolve, soleValueOf } from '../resolution/values.js';
-import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.js';
+import { builderOf, dropsOnlyEmpty } from './builders.ts';
+import { resolve, soleValueOf } from '../resolution/values.ts';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.ts';
 import {
   asParameter,
   declaredParameterOf,
@@ -23,15 +23,15 @@ import {
   parametersOf,
   resultsOf,
   type Invocation,
-} from '../syntax/functions.js';
-import { findLastWrite } from '../flow/last-write.js';
-import { findAbsentInput } from '../redis/optional-token.js';
-import { storedIn } from '../resolution/members.js';
-import { fileOf, nodesIn, textOf } from '../sources.js';
-import { bindingOf, gainsElements, isReassigned, readsOf } from '../syntax/variables.js';
-import { PROJECT, type Reach } from '../reach.js';
-import { mayHaveType } from '../types/infer.js';
-import { bounded } from '../budget.js';
+} from '../syntax/functions.ts';
+import { findLastWrite } from '../flow/last-write.ts';
+import { findAbsentInput } from '../redis/optional-token.ts';
+import { storedIn } from '../resolution/members.ts';
+import { fileOf, nodesIn, textOf } from '../sources.ts';
+import { bindingOf, gainsElements, isReassigned, readsOf } from '../syntax/variables.ts';
+import { PROJECT, type Reach } from '../reach.ts';
+import { mayHaveType } from '../types/infer.ts';
+import { bounded } from '../budget.ts';
 
 /** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
 export type Part = ({ readonly text: string } | { readonly hole: string }) & {

@@ -1,13 +1,13 @@
 /** The names under which a file offers keys to others. */
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { addTo } from '../../support/groups.js';
-import type { Node, SourceCode } from '../../support/types.js';
-import { walk } from '../../support/walk.js';
-import { resultsOf } from '../syntax/functions.js';
-import { FILE } from '../reach.js';
-import { evaluateString, keyPatternOf } from './evaluate.js';
-import { QueryBudgetError } from '../budget.js';
-import { recoverFrom } from '../../workspace/errors.js';
+import { addTo } from '../../support/groups.ts';
+import type { Node, SourceCode } from '../../support/types.ts';
+import { walk } from '../../support/walk.ts';
+import { resultsOf } from '../syntax/functions.ts';
+import { FILE } from '../reach.ts';
+import { evaluateString, keyPatternOf } from './evaluate.ts';
+import { QueryBudgetError } from '../budget.ts';
+import { recoverFrom } from '../../workspace/errors.ts';
 
 /**
  * The constants, properties and functions outside function bodies that yield a string, with their patterns. Null stands for a string

@@ -6,10 +6,10 @@ import { compareKeys } from 'lockproof-engine';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { contains, functionName } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import { isPublished } from '../../workspace/manifests.js';
-import type { FunctionNode, Node } from '../../support/types.js';
-import { memoize } from '../memoize.js';
-import { functionsAround } from '../syntax/ast.js';
+import { isPublished } from '../../workspace/manifests.ts';
+import type { FunctionNode, Node } from '../../support/types.ts';
+import { memoize } from '../memoize.ts';
+import { functionsAround } from '../syntax/ast.ts';
 import {
   asParameter,
   declaredParameterOf,
@@ -18,16 +18,16 @@ import {
   parametersOf,
   patternOf,
   type Invocation,
-} from '../syntax/functions.js';
-import { inputOf, type Input } from '../syntax/inputs.js';
-import { bindingOf, variableNamesIn } from '../syntax/variables.js';
-import { findForwardedCommand } from '../flow/forwarded-command.js';
-import { findIteratedList, findKeySource, splitByKey, withoutSpread } from '../flow/key-lists.js';
-import { resolve } from '../resolution/values.js';
-import { callersOf } from '../resolution/references.js';
-import { commandAt, fileOf, findFile, nodesIn, trySearch } from '../sources.js';
-import { evaluateString, keyPatternOf, type CallStack, type Part } from './evaluate.js';
-import { bounded } from '../budget.js';
+} from '../syntax/functions.ts';
+import { inputOf, type Input } from '../syntax/inputs.ts';
+import { bindingOf, variableNamesIn } from '../syntax/variables.ts';
+import { findForwardedCommand } from '../flow/forwarded-command.ts';
+import { findIteratedList, findKeySource, splitByKey, withoutSpread } from '../flow/key-lists.ts';
+import { resolve } from '../resolution/values.ts';
+import { callersOf } from '../resolution/references.ts';
+import { commandAt, fileOf, findFile, nodesIn, trySearch } from '../sources.ts';
+import { evaluateString, keyPatternOf, type CallStack, type Part } from './evaluate.ts';
+import { bounded } from '../budget.ts';
 
 type KeyParameter = Omit<Input, 'option'>;
 

@@ -1,11 +1,11 @@
 /** `// lockproof: lock` and `// lockproof: not-a-lock`, with which the user classifies an acquire. */
 import { isFunction } from 'lockproof-engine/syntax';
-import { once } from '../../support/once.js';
-import type { Node, Range } from '../../support/types.js';
-import { languageOfFile, LANGUAGES } from '../../workspace/languages.js';
-import type { ParsedFile } from '../../frontends/parse/index.js';
-import { findFile } from '../sources.js';
-import { directivesIn } from '../../frontends/parse/observed.js';
+import { once } from '../../support/once.ts';
+import type { Node, Range } from '../../support/types.ts';
+import { languageOfFile, LANGUAGES } from '../../workspace/languages.ts';
+import type { ParsedFile } from '../../frontends/parse/index.ts';
+import { findFile } from '../sources.ts';
+import { directivesIn } from '../../frontends/parse/observed.ts';
 
 export type Annotation = 'lock' | 'not-a-lock';
 

@@ -6,7 +6,7 @@ import {
   propertyName,
   unwrapExpression,
 } from 'lockproof-engine/syntax';
-import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../support/types.js';
+import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../support/types.ts';
 
 /** The node's parent; `undefined` only for the program. */
 export const parentOf = (node: Node): Node | undefined => node.parent;

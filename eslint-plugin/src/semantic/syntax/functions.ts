@@ -1,13 +1,13 @@
 /** Parameters, returns and error handlers of functions. */
-import { calledOn, calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
+import { calledOn, calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.ts';
 import { ancestorsOf, contains, isFinallyBlock, isFunction, listResults } from 'lockproof-engine/syntax';
-import { replyNode } from '../redis/commands.js';
-import { once } from '../../support/once.js';
-import type { CallExpression, FunctionNode, NewExpression, Node, Variable } from '../../support/types.js';
-import { targetOf, valuesOf } from '../resolution/definitions.js';
-import { memoize } from '../memoize.js';
-import { commandsIn } from '../sources.js';
-import { bindingOf, isReassigned, readsOf, readsOfName, variableNamesIn, writesOf } from './variables.js';
+import { replyNode } from '../redis/commands.ts';
+import { once } from '../../support/once.ts';
+import type { CallExpression, FunctionNode, NewExpression, Node, Variable } from '../../support/types.ts';
+import { targetOf, valuesOf } from '../resolution/definitions.ts';
+import { memoize } from '../memoize.ts';
+import { commandsIn } from '../sources.ts';
+import { bindingOf, isReassigned, readsOf, readsOfName, variableNamesIn, writesOf } from './variables.ts';
 
 export type Invocation = CallExpression | NewExpression;
 

@@ -1,9 +1,9 @@
 /** The inputs of a function: its parameters, and the properties that it reads from them. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import type { FunctionNode, Node } from '../../support/types.js';
-import { objectProperty, unwrap } from './ast.js';
-import { asParameter, parametersOf, type Invocation } from './functions.js';
-import { asConstant, bindingOf } from './variables.js';
+import type { FunctionNode, Node } from '../../support/types.ts';
+import { objectProperty, unwrap } from './ast.ts';
+import { asParameter, parametersOf, type Invocation } from './functions.ts';
+import { asConstant, bindingOf } from './variables.ts';
 
 export interface Input {
   readonly fn: FunctionNode;

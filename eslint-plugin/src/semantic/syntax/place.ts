@@ -1,7 +1,7 @@
 /** The names of the functions, class and object that enclose a command. */
-import { once } from '../../support/once.js';
-import type { FunctionNode, Node } from '../../support/types.js';
-import { classOf, functionsAround } from './ast.js';
+import { once } from '../../support/once.ts';
+import type { FunctionNode, Node } from '../../support/types.ts';
+import { classOf, functionsAround } from './ast.ts';
 import { ancestorsInFunction, functionName, inferredName, propertyName } from 'lockproof-engine/syntax';
 
 export interface Place {

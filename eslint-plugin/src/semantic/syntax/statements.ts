@@ -1,9 +1,9 @@
 /** The statements around an expression. */
 import { ancestorsOf, contains, isFunction, alwaysExits } from 'lockproof-engine/syntax';
-import type { Node, TSESTree } from '../../support/types.js';
-import { parentOf } from './ast.js';
-import { chainedCall } from './functions.js';
-import { textOf } from '../sources.js';
+import type { Node, TSESTree } from '../../support/types.ts';
+import { parentOf } from './ast.ts';
+import { chainedCall } from './functions.ts';
+import { textOf } from '../sources.ts';
 
 export const statementsIn = (node: Node | undefined): readonly Node[] | null =>
   node?.type === 'BlockStatement' || node?.type === 'Program'

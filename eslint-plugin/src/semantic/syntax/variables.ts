@@ -1,10 +1,10 @@
 /** Variables, with their reads and writes. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { once } from '../../support/once.js';
-import type { Node, TSESTree, Variable } from '../../support/types.js';
-import { unwrap } from './ast.js';
-import { findFile, nodesIn } from '../sources.js';
-import { listWrites } from '../../frontends/parse/observed.js';
+import { once } from '../../support/once.ts';
+import type { Node, TSESTree, Variable } from '../../support/types.ts';
+import { unwrap } from './ast.ts';
+import { findFile, nodesIn } from '../sources.ts';
+import { listWrites } from '../../frontends/parse/observed.ts';
 
 /** Resolves a name to its variable in the scope of a node. The types that a frontend adds are in no scope. */
 export function variableNamed(place: Node, name: string): Variable | null {

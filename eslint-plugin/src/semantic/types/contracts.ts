@@ -1,16 +1,16 @@
 /** The project's own type hierarchy: classes, the interfaces that they implement, and the declared types of object literals. */
 import { ancestorsOf, childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { closureOf } from '../../support/groups.js';
-import { escapeRegExp } from '../../support/regexp.js';
-import { classOf, functionOf, isClass, membersOf, wrapped } from '../syntax/ast.js';
-import type { ClassNode, FunctionNode, Node, TSESTree } from '../../support/types.js';
-import { instantiate, select, valuesOf } from '../resolution/definitions.js';
-import { FILE, PROJECT } from '../reach.js';
-import { moduleNameOf } from '../resolution/references.js';
-import { fileOf, nodesByName, nodesOfType, searchPrograms, sourceOf } from '../sources.js';
-import { memoize } from '../memoize.js';
-import { matching } from '../../workspace/text-facts.js';
-import { isPromiseType } from './type-annotations.js';
+import { closureOf } from '../../support/groups.ts';
+import { escapeRegExp } from '../../support/regexp.ts';
+import { classOf, functionOf, isClass, membersOf, wrapped } from '../syntax/ast.ts';
+import type { ClassNode, FunctionNode, Node, TSESTree } from '../../support/types.ts';
+import { instantiate, select, valuesOf } from '../resolution/definitions.ts';
+import { FILE, PROJECT } from '../reach.ts';
+import { moduleNameOf } from '../resolution/references.ts';
+import { fileOf, nodesByName, nodesOfType, searchPrograms, sourceOf } from '../sources.ts';
+import { memoize } from '../memoize.ts';
+import { matching } from '../../workspace/text-facts.ts';
+import { isPromiseType } from './type-annotations.ts';
 
 export type Contract = ClassNode | TSESTree.TSInterfaceDeclaration;
 

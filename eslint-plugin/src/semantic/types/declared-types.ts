@@ -1,8 +1,8 @@
 /** The values that a declared type stands for. Points-to analysis falls back on them where it cannot see a value being made. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import type { Node, TSESTree } from '../../support/types.js';
-import { isClass } from '../syntax/ast.js';
-import { subtypesOf } from './contracts.js';
+import type { Node, TSESTree } from '../../support/types.ts';
+import { isClass } from '../syntax/ast.ts';
+import { subtypesOf } from './contracts.ts';
 import {
   definitionsOf,
   evaluateResult,
@@ -13,10 +13,10 @@ import {
   UNKNOWN,
   withoutRepeats,
   type Definition,
-} from '../resolution/definitions.js';
-import { injectedTokenOf, providedFor } from '../resolution/injection.js';
-import { memoizeByReach } from '../memoize.js';
-import type { Reach } from '../reach.js';
+} from '../resolution/definitions.ts';
+import { injectedTokenOf, providedFor } from '../resolution/injection.ts';
+import { memoizeByReach } from '../memoize.ts';
+import type { Reach } from '../reach.ts';
 
 /** Replaces what is unknown about a value by its declared type. */
 export function refine(

@@ -1,10 +1,10 @@
 /** Identifies a client by type information, if the parser provides it. */
 import type { ParserServicesWithTypeInformation } from '@typescript-eslint/utils';
-import type { Node } from '../../support/types.js';
-import { unwrap } from '../syntax/ast.js';
+import type { Node } from '../../support/types.ts';
+import { unwrap } from '../syntax/ast.ts';
 import { libraryOfPackage, type ClientLibrary } from 'lockproof-engine/clients';
-import { attemptOr } from '../../workspace/errors.js';
-import { sourceOf } from '../sources.js';
+import { attemptOr } from '../../workspace/errors.ts';
+import { sourceOf } from '../sources.ts';
 
 type Services = Partial<ParserServicesWithTypeInformation>;
 

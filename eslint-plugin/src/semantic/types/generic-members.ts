@@ -1,12 +1,12 @@
 /** Reads the declared type of a property that a generic type takes from its arguments, such as the `data` of a `Result<Store, Error>`. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node, TSESTree } from '../../support/types.js';
-import type { Reach } from '../reach.js';
-import { definitionsOf, targetOf } from '../resolution/definitions.js';
-import { soleValueOf } from '../resolution/values.js';
-import { isTypeScript } from '../sources.js';
-import { membersOf, unwrap } from '../syntax/ast.js';
-import { isPromiseType } from './type-annotations.js';
+import type { Node, TSESTree } from '../../support/types.ts';
+import type { Reach } from '../reach.ts';
+import { definitionsOf, targetOf } from '../resolution/definitions.ts';
+import { soleValueOf } from '../resolution/values.ts';
+import { isTypeScript } from '../sources.ts';
+import { membersOf, unwrap } from '../syntax/ast.ts';
+import { isPromiseType } from './type-annotations.ts';
 
 /** The type argument that a property of a call's result has. Null unless the callee declares such a result. */
 export function findTypeArgumentOf(object: Node, name: string | null, reach: Reach): Node | null {

@@ -1,15 +1,15 @@
 /** Infers the types that an expression may have, from its annotations or else from the expressions that define it. */
-import { annotationOf } from './type-annotations.js';
-import { calledOn, calleeName } from '../syntax/ast.js';
+import { annotationOf } from './type-annotations.ts';
+import { calledOn, calleeName } from '../syntax/ast.ts';
 import { propertyName } from 'lockproof-engine/syntax';
-import { soleValueOf } from '../resolution/values.js';
-import type { CallExpression, Node, TSESTree } from '../../support/types.js';
-import { qualifiedNameOf, resultOfBuiltIn } from '../effects/built-ins.js';
-import { definitionsOf, isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.js';
-import { patternOf, resultsOf } from '../syntax/functions.js';
-import { memoize } from '../memoize.js';
-import { bindingOf, writesOf } from '../syntax/variables.js';
-import { isTypeScript } from '../sources.js';
+import { soleValueOf } from '../resolution/values.ts';
+import type { CallExpression, Node, TSESTree } from '../../support/types.ts';
+import { qualifiedNameOf, resultOfBuiltIn } from '../effects/built-ins.ts';
+import { definitionsOf, isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.ts';
+import { patternOf, resultsOf } from '../syntax/functions.ts';
+import { memoize } from '../memoize.ts';
+import { bindingOf, writesOf } from '../syntax/variables.ts';
+import { isTypeScript } from '../sources.ts';
 
 /** `empty` is null, undefined or false. `object` includes dates, arrays and `true`. */
 type ValueType = 'bytes' | 'empty' | 'number' | 'object' | 'string' | 'unknown';

@@ -1,15 +1,15 @@
 /** Whether a client's declared type lists only some commands, so that the runtime's parameter type would reject it. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node } from '../../support/types.js';
-import { memoize } from '../memoize.js';
-import { DECLARED } from '../reach.js';
-import { targetOf, valuesOf, type Definition } from '../resolution/definitions.js';
-import { soleValueOf } from '../resolution/values.js';
-import { isTypeScript } from '../sources.js';
-import { membersOf, unwrap } from '../syntax/ast.js';
-import { bindingOf } from '../syntax/variables.js';
-import { evaluateAnnotation } from './declared-types.js';
-import { annotationOf } from './type-annotations.js';
+import type { Node } from '../../support/types.ts';
+import { memoize } from '../memoize.ts';
+import { DECLARED } from '../reach.ts';
+import { targetOf, valuesOf, type Definition } from '../resolution/definitions.ts';
+import { soleValueOf } from '../resolution/values.ts';
+import { isTypeScript } from '../sources.ts';
+import { membersOf, unwrap } from '../syntax/ast.ts';
+import { bindingOf } from '../syntax/variables.ts';
+import { evaluateAnnotation } from './declared-types.ts';
+import { annotationOf } from './type-annotations.ts';
 
 /** True if its type is the project's own, such as a small interface or a `Pick`. */
 export const hasOwnShape = (expression: Node): boolean =>

@@ -1,13 +1,13 @@
 /** What declared function types say about a call's result and a callback's parameters. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.js';
-import { unwrap } from '../syntax/ast.js';
-import { listSignatures, type Signature } from './contracts.js';
-import { definitionsOf, targetOf, valuesOf } from '../resolution/definitions.js';
-import { IMPORTS, type Reach } from '../reach.js';
-import { isTypeScript } from '../sources.js';
-import { hasSpreadArgument, parametersOf } from '../syntax/functions.js';
-import { bindingOf } from '../syntax/variables.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.ts';
+import { unwrap } from '../syntax/ast.ts';
+import { listSignatures, type Signature } from './contracts.ts';
+import { definitionsOf, targetOf, valuesOf } from '../resolution/definitions.ts';
+import { IMPORTS, type Reach } from '../reach.ts';
+import { isTypeScript } from '../sources.ts';
+import { hasSpreadArgument, parametersOf } from '../syntax/functions.ts';
+import { bindingOf } from '../syntax/variables.ts';
 
 /** The declared result types of a callee without a body: `open: () => Gate`, or a method of an interface. */
 export function declaredResultsOf({ callee }: CallExpression, reach: Reach): Node[] {

@@ -1,9 +1,9 @@
 /** Reads type annotations without a type checker. */
-import type { Node, TSESTree } from '../../support/types.js';
-import { classOf, membersOf, unwrap } from '../syntax/ast.js';
+import type { Node, TSESTree } from '../../support/types.ts';
+import { classOf, membersOf, unwrap } from '../syntax/ast.ts';
 import { propertyName } from 'lockproof-engine/syntax';
-import { soleValueOf } from '../resolution/values.js';
-import { bindingOf } from '../syntax/variables.js';
+import { soleValueOf } from '../resolution/values.ts';
+import { bindingOf } from '../syntax/variables.ts';
 
 type TypeNode = TSESTree.TypeNode;
 

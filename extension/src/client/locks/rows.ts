@@ -21,7 +21,7 @@ import type {
   ObligationEntry,
   Problem,
   SkippedFiles,
-} from '../../protocol/messages.js';
+} from '../../protocol/messages.ts';
 
 export interface Row extends Readonly<TreeItem> {
   readonly children?: Row[];

@@ -10,10 +10,10 @@ import {
   window,
   workspace,
 } from 'vscode';
-import { OpenLocksRequest, type ScanUpdate } from '../../protocol/messages.js';
-import { LOCKPROOF } from '../../protocol/names.js';
-import type { Server } from '../server.js';
-import { createLockRows, createSkippedRow, createUncheckedRow, type Row } from './rows.js';
+import { OpenLocksRequest, type ScanUpdate } from '../../protocol/messages.ts';
+import { LOCKPROOF } from '../../protocol/names.ts';
+import type { Server } from '../server.ts';
+import { createLockRows, createSkippedRow, createUncheckedRow, type Row } from './rows.ts';
 
 const VIEW = `${LOCKPROOF}.locks`;
 /** Each keystroke has a document checked. */

@@ -1,7 +1,7 @@
 /** The race as a picture: a lane for each request, and between them the lock as a bar on the side of its holder. */
-import type { Contender, RaceStep } from '../../protocol/messages.js';
-import { escape } from './html.js';
-import { renderRepair, REPAIR_STYLE, type RepairSection } from './repair.js';
+import type { Contender, RaceStep } from '../../protocol/messages.ts';
+import { escape } from './html.ts';
+import { renderRepair, REPAIR_STYLE, type RepairSection } from './repair.ts';
 
 export interface PageContent {
   readonly heading: string;

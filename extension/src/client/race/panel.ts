@@ -24,7 +24,7 @@ import {
   type FixableRace,
   type PlannedRace,
   type RepairByHand,
-} from '../../protocol/messages.js';
+} from '../../protocol/messages.ts';
 import {
   commandLink,
   nameAmong,
@@ -33,12 +33,12 @@ import {
   SHOW_RACE,
   SHOW_REPAIR,
   withoutLinks,
-} from '../../protocol/names.js';
-import { hideHover, showSource } from '../fixes.js';
-import { showPlanning, showProgress } from '../progress.js';
-import type { Server } from '../server.js';
-import { renderPage, type PageContent } from './page.js';
-import { followEdit, type RepairSection } from './repair.js';
+} from '../../protocol/names.ts';
+import { hideHover, showSource } from '../fixes.ts';
+import { showPlanning, showProgress } from '../progress.ts';
+import type { Server } from '../server.ts';
+import { renderPage, type PageContent } from './page.ts';
+import { followEdit, type RepairSection } from './repair.ts';
 
 const OPEN_STEP = `${LOCKPROOF}.openLine`;
 const COPY_CODE = `${LOCKPROOF}.copyCode`;

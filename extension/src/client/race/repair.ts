@@ -1,8 +1,8 @@
 /** A repair by hand in the panel: numbered steps, each with its lines and its code to copy. */
 import type { Range } from 'vscode-languageclient';
-import type { EditorStep, Place, RepairByHand } from '../../protocol/messages.js';
-import { splitAtCode } from '../../protocol/names.js';
-import { escape } from './html.js';
+import type { EditorStep, Place, RepairByHand } from '../../protocol/messages.ts';
+import { splitAtCode } from '../../protocol/names.ts';
+import { escape } from './html.ts';
 
 export interface RepairSection extends Pick<RepairByHand, 'obstacle' | 'steps' | 'summary'> {
   /** True if the user has asked for the repair, and not for the race. */

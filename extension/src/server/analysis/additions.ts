@@ -1,7 +1,7 @@
 /** What may come with a fix: the runtime as a dependency, and a test that replays the race. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
-import { languageOfFile } from '../../protocol/languages.js';
+import { languageOfFile } from '../../protocol/languages.ts';
 import {
   addRuntime,
   CLI_TEXTS,
@@ -10,11 +10,11 @@ import {
   listManifests,
   manifestFor,
   planTest,
-} from '../cli.js';
-import type { Language } from '../texts.js';
-import { editsBetween } from './edits.js';
-import type { Sources } from './sources.js';
-import type { EditOffer } from './types.js';
+} from '../cli.ts';
+import type { Language } from '../texts.ts';
+import { editsBetween } from './edits.ts';
+import type { Sources } from './sources.ts';
+import type { EditOffer } from './types.ts';
 
 /**
  * `declared`: an installable source is known, from `devDependencies` or an enclosing workspace.

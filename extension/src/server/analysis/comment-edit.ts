@@ -1,5 +1,5 @@
-import { findChange } from '../text-change.js';
-import type { Span } from './sources.js';
+import { findChange } from '../text-change.ts';
+import type { Span } from './sources.ts';
 
 export interface ParsedText {
   readonly text: string;

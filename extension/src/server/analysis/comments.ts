@@ -1,9 +1,9 @@
 /** Edits that add a directive comment: `lockproof-disable…`, `eslint-disable…` or `lockproof: …`. */
 import { languageOfFile, LANGUAGES, type Annotation, type Edit } from 'eslint-plugin-lockproof/project';
-import { extractScripts, isComponent } from '../../protocol/languages.js';
-import { withoutPrefix } from '../../protocol/names.js';
-import { parseScript } from './parser.js';
-import type { Span } from './sources.js';
+import { extractScripts, isComponent } from '../../protocol/languages.ts';
+import { withoutPrefix } from '../../protocol/names.ts';
+import { parseScript } from './parser.ts';
+import type { Span } from './sources.ts';
 
 /** Null where a comment would become part of a string, or end a continued line. */
 export type CommentStyle = readonly [open: string, close: string] | null;

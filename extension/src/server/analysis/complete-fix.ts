@@ -1,10 +1,10 @@
 /** Follows a fix to its end, within the files that the editor may change. */
 import { join, sep } from 'node:path';
 import type { CompletionOptions, Finding, Rewrite } from 'eslint-plugin-lockproof/project';
-import { withLineEdits } from './edits.js';
-import { hasLegacyEncoding } from './file-changes.js';
-import { reportProgress } from './progress.js';
-import type { Context } from './projects.js';
+import { withLineEdits } from './edits.ts';
+import { hasLegacyEncoding } from './file-changes.ts';
+import { reportProgress } from './progress.ts';
+import type { Context } from './projects.ts';
 
 export async function completeFix(
   context: Context,

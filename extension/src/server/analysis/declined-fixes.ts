@@ -3,7 +3,7 @@
  * invalidates the plan, so each save would wait for the same answer.
  */
 import type { FileSummary, Finding } from 'eslint-plugin-lockproof/project';
-import { linesAround } from '../text-change.js';
+import { linesAround } from '../text-change.ts';
 
 /** The fingerprints of those findings, by path. */
 export type DeclinedFixes = Map<string, Set<string>>;

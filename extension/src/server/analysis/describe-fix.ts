@@ -8,19 +8,19 @@ import {
   type Repair,
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
-import type { FixableRace, Place } from '../../protocol/messages.js';
-import { nameAmong } from '../../protocol/names.js';
-import { toParams } from '../answers/diagnostics.js';
-import { linkTo } from '../answers/explanations.js';
-import { planRaceTest } from './additions.js';
-import { formatResult, hasLegacyEncoding, toFormattedEdit } from './file-changes.js';
-import type { Described } from './findings.js';
-import { toPlainText, withFileName } from './messages.js';
-import type { Context } from './projects.js';
-import { findRepair } from './repair.js';
-import { describeRace } from './race.js';
-import { movesOneLock } from './plan-finding.js';
-import type { EditOffer, Explanation, Review } from './types.js';
+import type { FixableRace, Place } from '../../protocol/messages.ts';
+import { nameAmong } from '../../protocol/names.ts';
+import { toParams } from '../answers/diagnostics.ts';
+import { linkTo } from '../answers/explanations.ts';
+import { planRaceTest } from './additions.ts';
+import { formatResult, hasLegacyEncoding, toFormattedEdit } from './file-changes.ts';
+import type { Described } from './findings.ts';
+import { toPlainText, withFileName } from './messages.ts';
+import type { Context } from './projects.ts';
+import { findRepair } from './repair.ts';
+import { describeRace } from './race.ts';
+import { movesOneLock } from './plan-finding.ts';
+import type { EditOffer, Explanation, Review } from './types.ts';
 
 export async function describeFix(
   context: Context,

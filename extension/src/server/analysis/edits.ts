@@ -1,5 +1,5 @@
 import type { Edit, FileChange } from 'eslint-plugin-lockproof/project';
-import { hunksBetween } from '../cli.js';
+import { hunksBetween } from '../cli.ts';
 
 /** Returns one edit for each run of lines that differ, so that the cursor and folds elsewhere stay put. */
 export function editsBetween(before: string, after: string): Edit[] {

@@ -8,10 +8,10 @@ import {
   isTracked,
   languageOfFile,
 } from 'eslint-plugin-lockproof/project';
-import { CLI_TEXTS, Discovery } from '../cli.js';
-import { uriOf } from '../folders.js';
-import type { Projects } from './projects.js';
-import type { Scope } from './types.js';
+import { CLI_TEXTS, Discovery } from '../cli.ts';
+import { uriOf } from '../folders.ts';
+import type { Projects } from './projects.ts';
+import type { Scope } from './types.ts';
 
 const MODEL = {
   canonicalPath,

@@ -11,14 +11,14 @@ import {
   type Role,
   type Use,
 } from 'eslint-plugin-lockproof/project';
-import { withoutPrefix } from '../../protocol/names.js';
-import { findingsOn, findMostSevere, listSuppressed, placeOf, withLevel } from './lock-findings.js';
-import { locateLoneAcquires } from './lone-acquires.js';
-import { formatMessage, toPlainText } from './messages.js';
-import type { Context, Projects } from './projects.js';
-import { describeRace } from './race.js';
-import type { Sources, Span } from './sources.js';
-import type { Analysis, EditorFinding, Target } from './types.js';
+import { withoutPrefix } from '../../protocol/names.ts';
+import { findingsOn, findMostSevere, listSuppressed, placeOf, withLevel } from './lock-findings.ts';
+import { locateLoneAcquires } from './lone-acquires.ts';
+import { formatMessage, toPlainText } from './messages.ts';
+import type { Context, Projects } from './projects.ts';
+import { describeRace } from './race.ts';
+import type { Sources, Span } from './sources.ts';
+import type { Analysis, EditorFinding, Target } from './types.ts';
 
 export interface Described {
   readonly record: Finding;

@@ -10,18 +10,18 @@ import {
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
-import { completeFix, isEditable } from './complete-fix.js';
-import { fingerprintOf } from './declined-fixes.js';
-import { replayFix, reviewOf } from './describe-fix.js';
-import { withLineEdits } from './edits.js';
-import { toFormattedEdit } from './file-changes.js';
-import { describeFile, type Described } from './findings.js';
-import { Refusals } from './left-locks.js';
-import { reportProgress } from './progress.js';
-import type { Context, Projects } from './projects.js';
-import { movesOneLock, planFinding } from './plan-finding.js';
-import type { Span } from './sources.js';
-import type { FindingTarget, FixAllResult, HelperFixResult, LeftLocks, Target, Targets } from './types.js';
+import { completeFix, isEditable } from './complete-fix.ts';
+import { fingerprintOf } from './declined-fixes.ts';
+import { replayFix, reviewOf } from './describe-fix.ts';
+import { withLineEdits } from './edits.ts';
+import { toFormattedEdit } from './file-changes.ts';
+import { describeFile, type Described } from './findings.ts';
+import { Refusals } from './left-locks.ts';
+import { reportProgress } from './progress.ts';
+import type { Context, Projects } from './projects.ts';
+import { movesOneLock, planFinding } from './plan-finding.ts';
+import type { Span } from './sources.ts';
+import type { FindingTarget, FixAllResult, HelperFixResult, LeftLocks, Target, Targets } from './types.ts';
 
 /** A safe fix, the reason why there is none, or null for a finding that is not the run's concern. */
 type Choice = Rewrite | { readonly reason: string; readonly locks?: number } | null;

@@ -1,15 +1,15 @@
 /** Plans fixes on request, for the findings that the user points at. */
 import { basename } from 'node:path';
-import { FIX_LOCKS } from '../../protocol/names.js';
-import { toParams } from '../answers/diagnostics.js';
-import { explainUnparsed, offerPlanning, wordFix } from '../answers/explanations.js';
-import { disableFile, disableLine, findCommentStyle } from './comments.js';
-import { describeFix, replayFix, reviewOf } from './describe-fix.js';
-import { describeFile, type Described } from './findings.js';
-import type { Context, Projects } from './projects.js';
-import { offerRuntime } from './runtime-offer.js';
-import { listChoices, planFinding } from './plan-finding.js';
-import type { FindingTarget, Offers } from './types.js';
+import { FIX_LOCKS } from '../../protocol/names.ts';
+import { toParams } from '../answers/diagnostics.ts';
+import { explainUnparsed, offerPlanning, wordFix } from '../answers/explanations.ts';
+import { disableFile, disableLine, findCommentStyle } from './comments.ts';
+import { describeFix, replayFix, reviewOf } from './describe-fix.ts';
+import { describeFile, type Described } from './findings.ts';
+import type { Context, Projects } from './projects.ts';
+import { offerRuntime } from './runtime-offer.ts';
+import { listChoices, planFinding } from './plan-finding.ts';
+import type { FindingTarget, Offers } from './types.ts';
 
 /**
  * Null if the finding is gone.

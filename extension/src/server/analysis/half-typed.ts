@@ -1,7 +1,7 @@
 /** While a buffer does not parse, the rest of the project is analysed with its last text that did. */
 import type { ParseError } from 'eslint-plugin-lockproof/project';
-import { parseScript } from './parser.js';
-import type { Changes, OpenBuffer } from './types.js';
+import { parseScript } from './parser.ts';
+import type { Changes, OpenBuffer } from './types.ts';
 
 interface Entry {
   current: OpenBuffer;

@@ -1,8 +1,8 @@
 /** Collects the locks that a run of many fixes leaves, each with its reason. */
 import type { Finding } from 'eslint-plugin-lockproof/project';
-import { toPlainText, withFileName } from './messages.js';
-import type { Context } from './projects.js';
-import type { LeftLocks } from './types.js';
+import { toPlainText, withFileName } from './messages.ts';
+import type { Context } from './projects.ts';
+import type { LeftLocks } from './types.ts';
 
 interface Refusal {
   readonly finding: Finding;

@@ -8,9 +8,9 @@ import {
   type Lock,
   type Use,
 } from 'eslint-plugin-lockproof/project';
-import { withoutPrefix } from '../../protocol/names.js';
-import type { Texts } from '../texts.js';
-import type { Scope } from './types.js';
+import { withoutPrefix } from '../../protocol/names.ts';
+import type { Texts } from '../texts.ts';
+import type { Scope } from './types.ts';
 
 type Hidden = Pick<Finding, 'message' | 'path' | 'range'>;
 

@@ -13,13 +13,13 @@ import {
   type ObligationRow,
 } from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
-import type { AnnotateParams, LockEntry, MainFinding, Note, Problem } from '../../protocol/messages.js';
-import { isUntitled } from '../folders.js';
-import { annotate } from './comments.js';
-import { findingsOn, findMostSevere, listSuppressed, withLevel } from './lock-findings.js';
-import { formatMessage, toPlainText } from './messages.js';
-import type { Context, Projects } from './projects.js';
-import type { Target, Targets } from './types.js';
+import type { AnnotateParams, LockEntry, MainFinding, Note, Problem } from '../../protocol/messages.ts';
+import { isUntitled } from '../folders.ts';
+import { annotate } from './comments.ts';
+import { findingsOn, findMostSevere, listSuppressed, withLevel } from './lock-findings.ts';
+import { formatMessage, toPlainText } from './messages.ts';
+import type { Context, Projects } from './projects.ts';
+import type { Target, Targets } from './types.ts';
 
 const VERDICT_ORDER = { wrong: 0, warning: 1, undecided: 2, suppressed: 3, pass: 4 };
 

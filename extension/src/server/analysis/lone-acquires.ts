@@ -1,9 +1,9 @@
 /** The quick fix "Not a lock", for an acquire that nothing releases. Its key may be a cooldown or a marker. */
 import type { FileSummary, LockFragment, Use } from 'eslint-plugin-lockproof/project';
 import { Range, uinteger, type TextDocumentEdit } from 'vscode-languageserver-types';
-import { annotate } from './comments.js';
-import type { Context, Projects } from './projects.js';
-import type { Target } from './types.js';
+import { annotate } from './comments.ts';
+import type { Context, Projects } from './projects.ts';
+import type { Target } from './types.ts';
 
 /** Empty if the lock has a release, or if a comment has declared it a lock. */
 function listLone({ uses, evidence }: LockFragment, path: string): Use[] {

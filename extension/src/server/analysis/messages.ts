@@ -1,8 +1,8 @@
 /** Adapts the rules' messages to a list of problems, which shows one line of plain text. */
 import { basename } from 'node:path';
 import type { Finding } from 'eslint-plugin-lockproof/project';
-import { withoutPrefix } from '../../protocol/names.js';
-import type { Texts } from '../texts.js';
+import { withoutPrefix } from '../../protocol/names.ts';
+import type { Texts } from '../texts.ts';
 
 /** Puts the harm first, because the end of a long message is cut off. The hover and the panel tell a race, so its message need not. */
 export function formatMessage({ headline, message, race, rule }: Finding, texts: Texts): string {

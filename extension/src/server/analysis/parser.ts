@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { ParseError, type ProjectOptions } from 'eslint-plugin-lockproof/project';
 import { parse } from 'espree';
-import type * as TypeScript from './typescript.js';
+import type * as TypeScript from './typescript.ts';
 
 type Parse = NonNullable<ProjectOptions['parser']>;
 type Dialect = (text: string) => object;

@@ -6,13 +6,13 @@ import {
   type Fix,
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
-import { withoutPrefix } from '../../protocol/names.js';
-import { textsIn, type Texts } from '../texts.js';
-import { completeFix } from './complete-fix.js';
-import { describeFile, type Described } from './findings.js';
-import { reportProgress } from './progress.js';
-import type { Context } from './projects.js';
-import type { FindingTarget } from './types.js';
+import { withoutPrefix } from '../../protocol/names.ts';
+import { textsIn, type Texts } from '../texts.ts';
+import { completeFix } from './complete-fix.ts';
+import { describeFile, type Described } from './findings.ts';
+import { reportProgress } from './progress.ts';
+import type { Context } from './projects.ts';
+import type { FindingTarget } from './types.ts';
 
 interface Planned {
   readonly described: Described;

@@ -7,15 +7,15 @@ import {
   type Project,
   type RequestOptions,
 } from 'eslint-plugin-lockproof/project';
-import { LOCKPROOF } from '../../protocol/names.js';
-import { textsIn, type Texts } from '../texts.js';
-import { editsOnlyProse, type ParsedText } from './comment-edit.js';
-import { forgetAfterChange, type DeclinedFixes } from './declined-fixes.js';
-import type { HalfTypedBuffers } from './half-typed.js';
-import type { parseScript } from './parser.js';
-import { PlanBudget } from './plan-budget.js';
-import { Sources } from './sources.js';
-import type { Changes, OpenBuffer, Place, Scope, Target } from './types.js';
+import { LOCKPROOF } from '../../protocol/names.ts';
+import { textsIn, type Texts } from '../texts.ts';
+import { editsOnlyProse, type ParsedText } from './comment-edit.ts';
+import { forgetAfterChange, type DeclinedFixes } from './declined-fixes.ts';
+import type { HalfTypedBuffers } from './half-typed.ts';
+import type { parseScript } from './parser.ts';
+import { PlanBudget } from './plan-budget.ts';
+import { Sources } from './sources.ts';
+import type { Changes, OpenBuffer, Place, Scope, Target } from './types.ts';
 
 const MAX_PROJECTS = 12;
 /** Some editors have no file watcher, and none watches outside its folders. */
@@ -162,7 +162,7 @@ export class Projects {
       preset,
       configFor: () => config,
       parser: (text, path) => this.#parse(text, path),
-      loadFrontend: async (id) => (await import('./frontends.js')).loadFrontend(id),
+      loadFrontend: async (id) => (await import('./frontends.ts')).loadFrontend(id),
       // A plan must see one state of the disk. A change that the model noticed halfway would not count as one since the plan.
       get revalidateMs() {
         return isPlanning() ? Infinity : REVALIDATE_MS;

@@ -2,11 +2,11 @@
 import type { LockRace } from 'eslint-plugin-lockproof';
 import { mapRange, type FileChange, type Finding, type Lock } from 'eslint-plugin-lockproof/project';
 import { durationIn } from 'eslint-plugin-lockproof/text';
-import type { RaceStep } from '../../protocol/messages.js';
-import { editsBetween } from './edits.js';
-import type { Context } from './projects.js';
-import type { Span } from './sources.js';
-import type { EditorFinding } from './types.js';
+import type { RaceStep } from '../../protocol/messages.ts';
+import { editsBetween } from './edits.ts';
+import type { Context } from './projects.ts';
+import type { Span } from './sources.ts';
+import type { EditorFinding } from './types.ts';
 
 const MAX_CODE_LENGTH = 80;
 

@@ -6,7 +6,7 @@ import {
   type Finding,
   type Repair,
 } from 'eslint-plugin-lockproof/project';
-import type { Context } from './projects.js';
+import type { Context } from './projects.ts';
 
 export async function findRepair(
   { project, options, scope }: Context,

@@ -1,16 +1,16 @@
 /** Offers the shorter fix that the runtime allows, where the project can get the runtime. */
 import { dirname } from 'node:path';
 import type { Fix } from 'eslint-plugin-lockproof/project';
-import { ADD_RUNTIME } from '../../protocol/names.js';
-import { toParams } from '../answers/diagnostics.js';
-import { findInstallObstacle, installingAll, listManifests, manifestFor } from '../cli.js';
-import { addRuntimeTo, runtimeStateOf } from './additions.js';
-import { completeFix } from './complete-fix.js';
-import { describeFix, reviewOf } from './describe-fix.js';
-import type { Described } from './findings.js';
-import type { Context, Projects } from './projects.js';
-import { listChoices, planFinding } from './plan-finding.js';
-import type { FindingTarget, Offers, Place, Review, Scope } from './types.js';
+import { ADD_RUNTIME } from '../../protocol/names.ts';
+import { toParams } from '../answers/diagnostics.ts';
+import { findInstallObstacle, installingAll, listManifests, manifestFor } from '../cli.ts';
+import { addRuntimeTo, runtimeStateOf } from './additions.ts';
+import { completeFix } from './complete-fix.ts';
+import { describeFix, reviewOf } from './describe-fix.ts';
+import type { Described } from './findings.ts';
+import type { Context, Projects } from './projects.ts';
+import { listChoices, planFinding } from './plan-finding.ts';
+import type { FindingTarget, Offers, Place, Review, Scope } from './types.ts';
 
 /** True for a fix that writes out Lua which the runtime would provide. */
 const inlinesScript = (fix: Fix): boolean =>

@@ -3,8 +3,8 @@ import { basename } from 'node:path';
 import type { Edit, Finding } from 'eslint-plugin-lockproof/project';
 import type { Location, TextDocumentEdit } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { uriOf, type Folder } from '../folders.js';
-import type { OpenBuffer, Place } from './types.js';
+import { uriOf, type Folder } from '../folders.ts';
+import type { OpenBuffer, Place } from './types.ts';
 
 export type Span = Pick<Finding, 'path' | 'range'>;
 

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { LSPErrorCodes, ResponseError, type CancellationToken } from 'vscode-languageserver/node';
-import type { Progress } from './progress.js';
-import type { Analysis, Changes, ConfigMistake, OpenBuffer } from './types.js';
-import type { Reply, Request, Tasks } from './worker.js';
+import type { Progress } from './progress.ts';
+import type { Analysis, Changes, ConfigMistake, OpenBuffer } from './types.ts';
+import type { Reply, Request, Tasks } from './worker.ts';
 
 /** CPU time, which a busy machine does not stretch. */
 const MAX_CPU_MS = 30_000;

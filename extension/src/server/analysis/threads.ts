@@ -2,9 +2,9 @@
  * Keeps reading apart from planning. All tasks share one thread and its caches. While that thread works on a plan, which can take
  * minutes, a second one analyses the documents that the user opens or edits. It ends with the plan.
  */
-import { AnalysisThread, type Hooks } from './thread.js';
-import type { OpenBuffer } from './types.js';
-import type { Tasks } from './worker.js';
+import { AnalysisThread, type Hooks } from './thread.ts';
+import type { OpenBuffer } from './types.ts';
+import type { Tasks } from './worker.ts';
 
 /** The tasks that the user waits for, and that need no result of the plan. */
 const URGENT: ReadonlySet<keyof Tasks> = new Set(['analyze', 'listFiles', 'markAsNoLock']);

@@ -2,10 +2,10 @@
 import type { LockStep } from 'eslint-plugin-lockproof';
 import type { HostConfig, Outcome, Preset } from 'eslint-plugin-lockproof/project';
 import type { Location, Range, TextDocumentEdit } from 'vscode-languageserver/node';
-import type { FindingParams, FixableRace, Place, Race, RepairByHand } from '../../protocol/messages.js';
-import type { Level } from '../../protocol/settings.js';
-import type { Folder } from '../folders.js';
-import type { Language } from '../texts.js';
+import type { FindingParams, FixableRace, Place, Race, RepairByHand } from '../../protocol/messages.ts';
+import type { Level } from '../../protocol/settings.ts';
+import type { Folder } from '../folders.ts';
+import type { Language } from '../texts.ts';
 
 export type { Place };
 

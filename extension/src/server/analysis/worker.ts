@@ -1,16 +1,16 @@
 /** Entry point of the analysis thread. It may be killed for its memory or time without ending the server. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { CancelledError, ConfigError } from 'eslint-plugin-lockproof/project';
-import { listFiles } from './files.js';
-import { analyze, warmUp } from './findings.js';
-import { fixFile, fixFileForMenu, fixLocksOfHelper, fixWithinFile, fixWorkspace } from './fix-all.js';
-import { listMenuOffers, listOffers } from './fixes.js';
-import { HalfTypedBuffers } from './half-typed.js';
-import { annotateLock, listLocks } from './locks.js';
-import { markAsNoLock } from './lone-acquires.js';
-import { Projects } from './projects.js';
-import { listRuntimeUsers } from './runtime-offer.js';
-import type { Changes, ConfigMistake, Target } from './types.js';
+import { listFiles } from './files.ts';
+import { analyze, warmUp } from './findings.ts';
+import { fixFile, fixFileForMenu, fixLocksOfHelper, fixWithinFile, fixWorkspace } from './fix-all.ts';
+import { listMenuOffers, listOffers } from './fixes.ts';
+import { HalfTypedBuffers } from './half-typed.ts';
+import { annotateLock, listLocks } from './locks.ts';
+import { markAsNoLock } from './lone-acquires.ts';
+import { Projects } from './projects.ts';
+import { listRuntimeUsers } from './runtime-offer.ts';
+import type { Changes, ConfigMistake, Target } from './types.ts';
 
 const TASKS = {
   analyze,

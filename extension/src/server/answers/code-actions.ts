@@ -8,12 +8,12 @@ import {
   type TextDocumentEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { EXPLAIN, FIX_ALL, FIX_LOCKS, NOT_A_LOCK, SHOW_RACE, withoutPrefix } from '../../protocol/names.js';
-import type { EditOffer, EditorFinding, Offers, Review } from '../analysis/types.js';
-import { textsIn } from '../texts.js';
-import type { Window } from '../window.js';
-import { toDiagnostic } from './diagnostics.js';
-import { explainCaveats, markUnsafe, wordFix } from './explanations.js';
+import { EXPLAIN, FIX_ALL, FIX_LOCKS, NOT_A_LOCK, SHOW_RACE, withoutPrefix } from '../../protocol/names.ts';
+import type { EditOffer, EditorFinding, Offers, Review } from '../analysis/types.ts';
+import { textsIn } from '../texts.ts';
+import type { Window } from '../window.ts';
+import { toDiagnostic } from './diagnostics.ts';
+import { explainCaveats, markUnsafe, wordFix } from './explanations.ts';
 
 type Client = Pick<Window, 'isExtension' | 'language'>;
 type Request = Pick<CodeActionContext, 'only' | 'triggerKind'>;

@@ -1,8 +1,8 @@
 /** A report to paste into an issue. It has no source text and no file names, and therefore no reasons. */
-import type { DebugInfo, StatusParams } from '../../protocol/messages.js';
-import { changedSettings } from '../settings.js';
-import { VERSION } from '../version.js';
-import type { Window } from '../window.js';
+import type { DebugInfo, StatusParams } from '../../protocol/messages.ts';
+import { changedSettings } from '../settings.ts';
+import { VERSION } from '../version.ts';
+import type { Window } from '../window.ts';
 
 export async function collectDebugInfo(
   window: Window,

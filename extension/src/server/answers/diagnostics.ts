@@ -1,9 +1,9 @@
 /** Converts findings to diagnostics, and selects them by position. */
 import { DiagnosticSeverity, type Diagnostic, type Position, type Range } from 'vscode-languageserver-types';
-import type { FindingParams } from '../../protocol/messages.js';
-import { LOCKPROOF } from '../../protocol/names.js';
-import type { EditorFinding } from '../analysis/types.js';
-import { textsIn, type Language } from '../texts.js';
+import type { FindingParams } from '../../protocol/messages.ts';
+import { LOCKPROOF } from '../../protocol/names.ts';
+import type { EditorFinding } from '../analysis/types.ts';
+import { textsIn, type Language } from '../texts.ts';
 
 const SEVERITY = {
   error: DiagnosticSeverity.Error,

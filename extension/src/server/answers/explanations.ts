@@ -1,5 +1,5 @@
 /** The answers that edit nothing: why a fix is unsafe, why there is none, what a run of fixes has left, and a plan that waits for a click. */
-import { CHOOSE_FIX, withoutPrefix } from '../../protocol/names.js';
+import { CHOOSE_FIX, withoutPrefix } from '../../protocol/names.ts';
 import type {
   CommandOffer,
   EditOffer,
@@ -8,9 +8,9 @@ import type {
   FixAllResult,
   Place,
   Review,
-} from '../analysis/types.js';
-import type { Texts } from '../texts.js';
-import { toParams } from './diagnostics.js';
+} from '../analysis/types.ts';
+import type { Texts } from '../texts.ts';
+import { toParams } from './diagnostics.ts';
 
 /** A notification has room for a few sentences and buttons. */
 export const MAX_PLACES = 3;

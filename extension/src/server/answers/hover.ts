@@ -1,7 +1,7 @@
 /** The hover of a finding: one sentence on the harmful moment, links, and why its fix is unsafe or what to repair by hand. The extension shows its steps in the panel. */
 import { posix } from 'node:path';
 import { MarkupKind, type Hover } from 'vscode-languageserver/node';
-import type { EditorStep, RaceStep, RepairByHand } from '../../protocol/messages.js';
+import type { EditorStep, RaceStep, RepairByHand } from '../../protocol/messages.ts';
 import {
   commandLink,
   encodeLink,
@@ -9,9 +9,9 @@ import {
   SHOW_RACE,
   SHOW_REPAIR,
   splitAtCode,
-} from '../../protocol/names.js';
-import type { EditorFinding } from '../analysis/types.js';
-import type { Window } from '../window.js';
+} from '../../protocol/names.ts';
+import type { EditorFinding } from '../analysis/types.ts';
+import type { Window } from '../window.ts';
 
 const escapeMarkdown = (text: string): string => text.replaceAll(/[\\`*_[\]()<>$~&!]/g, '\\$&');
 

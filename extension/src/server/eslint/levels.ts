@@ -7,9 +7,9 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { createConfigFinder, usesLockproof, type ConfigFile, type EslintLevels } from '../cli.js';
-import { debounced } from '../debounced.js';
-import { findPluginManifest } from '../version.js';
+import { createConfigFinder, usesLockproof, type ConfigFile, type EslintLevels } from '../cli.ts';
+import { debounced } from '../debounced.ts';
+import { findPluginManifest } from '../version.ts';
 
 /** Includes the start of the process: a busy machine takes long to load many plugins. */
 const TIMEOUT_MS = 30_000;

@@ -2,8 +2,8 @@
 import { dirname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { ESLint } from 'eslint';
-import { createEslint, messageOf, readLevels, type ConfigFile } from '../cli.js';
-import type { EslintAnswer, Question } from './levels.js';
+import { createEslint, messageOf, readLevels, type ConfigFile } from '../cli.ts';
+import type { EslintAnswer, Question } from './levels.ts';
 
 /** `isPathIgnored` is also true for a file that no entry matches. With this entry, only real `ignores` remain. */
 const MATCH_ALL = { overrideConfig: { files: ['**/?*'] } };

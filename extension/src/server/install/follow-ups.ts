@@ -1,12 +1,12 @@
 /** What would still break a teammate's install or the team's build after the runtime has been installed. */
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Explanation } from '../analysis/types.js';
-import { linkTo, MAX_PLACES } from '../answers/explanations.js';
-import { findDockerFaults, listLockFiles, listsRuntime, readOrEmpty } from '../cli.js';
-import { uriOf } from '../folders.js';
-import type { Window } from '../window.js';
-import type { Vendored } from './install.js';
+import type { Explanation } from '../analysis/types.ts';
+import { linkTo, MAX_PLACES } from '../answers/explanations.ts';
+import { findDockerFaults, listLockFiles, listsRuntime, readOrEmpty } from '../cli.ts';
+import { uriOf } from '../folders.ts';
+import type { Window } from '../window.ts';
+import type { Vendored } from './install.ts';
 
 /** VS Code cuts a message off after one line unless it has a button. */
 export const linkToFile = (path: string, { texts, folders }: Window): Explanation['links'][number] => ({

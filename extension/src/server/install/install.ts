@@ -8,8 +8,8 @@ import {
   runInstall,
   type InstallOptions,
   type Tarball,
-} from '../cli.js';
-import { VERSION } from '../version.js';
+} from '../cli.ts';
+import { VERSION } from '../version.ts';
 
 /** A tarball that the install has put into the project, and the packages that depend on it. */
 export interface Vendored extends Tarball {

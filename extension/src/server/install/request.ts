@@ -1,15 +1,15 @@
 /** The action that adds the runtime: its checks, its progress, and what the user is told afterwards. */
 import type { CancellationToken } from 'vscode-languageserver/node';
-import { SaveRequest, type FindingParams } from '../../protocol/messages.js';
-import { isCancellation } from '../analysis/thread.js';
-import { selectFinding } from '../answers/diagnostics.js';
-import { explainUnparsed } from '../answers/explanations.js';
-import { Changes, findInstallObstacle, relativePath } from '../cli.js';
-import { folderOf, uriOf } from '../folders.js';
-import { showMessage, withProgress, type Running } from '../notices.js';
-import { reportOf, type Session } from '../session.js';
-import { linkToFile, listFollowUps } from './follow-ups.js';
-import { installRuntime, type Vendored } from './install.js';
+import { SaveRequest, type FindingParams } from '../../protocol/messages.ts';
+import { isCancellation } from '../analysis/thread.ts';
+import { selectFinding } from '../answers/diagnostics.ts';
+import { explainUnparsed } from '../answers/explanations.ts';
+import { Changes, findInstallObstacle, relativePath } from '../cli.ts';
+import { folderOf, uriOf } from '../folders.ts';
+import { showMessage, withProgress, type Running } from '../notices.ts';
+import { reportOf, type Session } from '../session.ts';
+import { linkToFile, listFollowUps } from './follow-ups.ts';
+import { installRuntime, type Vendored } from './install.ts';
 
 /** The failure of one install would take back the dependency that another has added. */
 let isInstalling = false;

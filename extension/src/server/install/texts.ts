@@ -1,7 +1,7 @@
 /** The messages of the runtime's install. */
 import { message } from 'eslint-plugin-lockproof/text';
 import { MIN_NODE_MAJOR } from '../../../../eslint-plugin/dist/api/internal.js';
-import { DOCKER_TEXTS, INSTALL_TEXTS } from '../cli.js';
+import { DOCKER_TEXTS, INSTALL_TEXTS } from '../cli.ts';
 
 export const catalog = {
   failed: message({

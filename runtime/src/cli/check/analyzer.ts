@@ -10,14 +10,14 @@ import type {
   Rewrite,
 } from 'eslint-plugin-lockproof/project';
 import type { Text } from 'eslint-plugin-lockproof/text';
-import { findRuntimeSpec, manifestFor } from '../manifest.js';
-import { ancestorsOf } from '../paths.js';
-import type { Model } from '../plugin.js';
-import type { SourceFile } from './discover.js';
-import type { CheckOptions } from './options.js';
-import { Previews } from './previews.js';
-import type { Progress } from './progress.js';
-import type { FixDescription, ReportedFinding } from './result.js';
+import { findRuntimeSpec, manifestFor } from '../manifest.ts';
+import { ancestorsOf } from '../paths.ts';
+import type { Model } from '../plugin.ts';
+import type { SourceFile } from './discover.ts';
+import type { CheckOptions } from './options.ts';
+import { Previews } from './previews.ts';
+import type { Progress } from './progress.ts';
+import type { FixDescription, ReportedFinding } from './result.ts';
 
 /** Plain data, which workers receive too. */
 export interface AnalyzerSetup extends Pick<CheckOptions, 'preset' | 'rules'> {

@@ -1,11 +1,11 @@
 /** An entry may lie in another file than its finding. A run over a part analyses those files too, so that it agrees with a run over all. */
 import { existsSync } from 'node:fs';
 import type { BaselineEntry } from 'eslint-plugin-lockproof/project';
-import type { FileReport } from './analyzer.js';
-import { analyzeFiles } from './pool.js';
-import { toSourceFile } from './related.js';
-import type { CheckResult } from './result.js';
-import type { RunContext } from './run.js';
+import type { FileReport } from './analyzer.ts';
+import { analyzeFiles } from './pool.ts';
+import { toSourceFile } from './related.ts';
+import type { CheckResult } from './result.ts';
+import type { RunContext } from './run.ts';
 
 export type BaselineRecord = BaselineEntry | NonNullable<BaselineEntry['callers']>[number];
 

@@ -2,21 +2,21 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { BaselineEntry, HelperReference } from 'eslint-plugin-lockproof/project';
-import { groupBy } from '../groups.js';
-import { readOrNull, relativePath } from '../paths.js';
-import type { Model } from '../plugin.js';
-import type { FileWrite } from '../replace-files.js';
-import { analyzeRecordedFiles, listRecords } from './baseline-scope.js';
-import { createHiddenTest } from './hidden.js';
+import { groupBy } from '../groups.ts';
+import { readOrNull, relativePath } from '../paths.ts';
+import type { Model } from '../plugin.ts';
+import type { FileWrite } from '../replace-files.ts';
+import { analyzeRecordedFiles, listRecords } from './baseline-scope.ts';
+import { createHiddenTest } from './hidden.ts';
 import {
   findingId,
   type BaselineSummary,
   type CheckResult,
   type NewCall,
   type ReportedFinding,
-} from './result.js';
-import type { RunContext } from './run.js';
-import type { Selection } from './select.js';
+} from './result.ts';
+import type { RunContext } from './run.ts';
+import type { Selection } from './select.ts';
 
 interface Baseline {
   /** As the output names them. */

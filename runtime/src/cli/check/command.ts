@@ -1,15 +1,15 @@
 /** `lockproof check`: finds, and with `--fix` fixes, the wrong locks of a project. */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { defineCommand, Problem } from '../command.js';
-import { loadModel } from '../plugin.js';
-import { TEXTS } from '../texts/index.js';
-import { readEslintConfigs } from './eslint-config.js';
-import { FLAGS, isJsonFormat, readOptions } from './options.js';
-import { printRun } from './output.js';
-import { exitCodeOf } from './result.js';
-import { runCheck, type CheckContext } from './run.js';
-import { shrinkLargeHeap, tuneV8, watchHeap } from './v8.js';
+import { defineCommand, Problem } from '../command.ts';
+import { loadModel } from '../plugin.ts';
+import { TEXTS } from '../texts/index.ts';
+import { readEslintConfigs } from './eslint-config.ts';
+import { FLAGS, isJsonFormat, readOptions } from './options.ts';
+import { printRun } from './output.ts';
+import { exitCodeOf } from './result.ts';
+import { runCheck, type CheckContext } from './run.ts';
+import { shrinkLargeHeap, tuneV8, watchHeap } from './v8.ts';
 
 export const command = defineCommand(FLAGS, async (given) => {
   const { paths, values, terminal } = given;

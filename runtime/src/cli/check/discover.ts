@@ -12,10 +12,10 @@ import {
 import { basename, extname, join, resolve, sep } from 'node:path';
 import type { LanguageId, PathMatcher } from 'eslint-plugin-lockproof/project';
 import picomatch from 'picomatch';
-import { ancestorsOf, findRepository, relativePath } from '../paths.js';
-import type { Model } from '../plugin.js';
-import type { Texts } from '../texts/index.js';
-import { outcomeOf, type FileOutcome } from './result.js';
+import { ancestorsOf, findRepository, relativePath } from '../paths.ts';
+import type { Model } from '../plugin.ts';
+import type { Texts } from '../texts/index.ts';
+import { outcomeOf, type FileOutcome } from './result.ts';
 
 type Matchers = readonly PathMatcher[];
 type FileModel = Pick<

@@ -2,12 +2,12 @@
 import { dirname, join } from 'node:path';
 import type { HostConfig } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import { createConfigFinder, readLevels } from '../eslint-levels.js';
-import { createEslint, describeConfigError } from '../eslint.js';
-import type { Model } from '../plugin.js';
-import type { Texts } from '../texts/index.js';
-import { outcomeOf, type FileOutcome } from './result.js';
-import { groupBy } from '../groups.js';
+import { createConfigFinder, readLevels } from '../eslint-levels.ts';
+import { createEslint, describeConfigError } from '../eslint.ts';
+import type { Model } from '../plugin.ts';
+import type { Texts } from '../texts/index.ts';
+import { outcomeOf, type FileOutcome } from './result.ts';
+import { groupBy } from '../groups.ts';
 
 export interface EslintConfigs {
   /** By source file, and by the folder of each configuration file for the sources that were not listed. */

@@ -1,11 +1,11 @@
 /** Turns fixed texts into the bytes to write, and adds the runtime to the packages that now import it. */
 import { readFileSync } from 'node:fs';
-import { Problem } from '../command.js';
-import { addRuntime, findRuntimeSpec, listManifests, parseManifest } from '../manifest.js';
-import { relativePath } from '../paths.js';
-import type { Replacement } from '../replace-files.js';
-import type { Texts } from '../texts/index.js';
-import type { CheckContext } from './run.js';
+import { Problem } from '../command.ts';
+import { addRuntime, findRuntimeSpec, listManifests, parseManifest } from '../manifest.ts';
+import { relativePath } from '../paths.ts';
+import type { Replacement } from '../replace-files.ts';
+import type { Texts } from '../texts/index.ts';
+import type { CheckContext } from './run.ts';
 
 export type TextPair = Readonly<Record<'before' | 'after', string>>;
 

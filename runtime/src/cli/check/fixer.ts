@@ -1,9 +1,9 @@
 /** Collects the fixes of a run. They are applied in memory only. */
 import type { FileChange, Finding, Rewrite } from 'eslint-plugin-lockproof/project';
-import { planManifests, toReplacement, type TextPair } from './fix-plan.js';
-import type { AppliedFix, FixPlan } from './result.js';
-import type { RunContext } from './run.js';
-import type { Selection } from './select.js';
+import { planManifests, toReplacement, type TextPair } from './fix-plan.ts';
+import type { AppliedFix, FixPlan } from './result.ts';
+import type { RunContext } from './run.ts';
+import type { Selection } from './select.ts';
 
 /** The project keeps the fixed texts, except after a dry run. */
 export async function fixInMemory({ files, isExcluded }: Selection, context: RunContext): Promise<FixPlan> {

@@ -1,9 +1,9 @@
 /** Decides which findings the user's exclusions and levels hide, where the analysis of a finding's own file cannot tell. */
 import type { Finding } from 'eslint-plugin-lockproof/project';
-import { Analyzer } from './analyzer.js';
-import { readEslintConfigs } from './eslint-config.js';
-import type { RunContext } from './run.js';
-import type { Selection } from './select.js';
+import { Analyzer } from './analyzer.ts';
+import { readEslintConfigs } from './eslint-config.ts';
+import type { RunContext } from './run.ts';
+import type { Selection } from './select.ts';
 
 /**
  * Returns a test for these findings. A file is silent if the user has left it out, or turned the rule off for it. That hides its own

@@ -1,9 +1,9 @@
 /** The flags of `lockproof check`. */
 import { availableParallelism } from 'node:os';
-import { Problem, type Call, type Options } from '../command.js';
-import type { Trust } from '../plugin.js';
-import type { Texts } from '../texts/index.js';
-import { ruleName } from './result.js';
+import { Problem, type Call, type Options } from '../command.ts';
+import type { Trust } from '../plugin.ts';
+import type { Texts } from '../texts/index.ts';
+import { ruleName } from './result.ts';
 
 const PRESETS = ['recommended', 'strict', 'all'] as const;
 const THRESHOLDS = ['error', 'warning', 'undecided'] as const;

@@ -1,12 +1,12 @@
 /** Prints a run in the chosen format, and writes its report files. */
-import { Terminal } from '../terminal.js';
-import { writeOutput } from '../write-files.js';
-import { printForAgent } from './formats/agent.js';
-import { printForGithub } from './formats/github.js';
-import { toJson } from './formats/json.js';
-import { printText } from './formats/text.js';
-import type { Format } from './options.js';
-import type { Run } from './run.js';
+import { Terminal } from '../terminal.ts';
+import { writeOutput } from '../write-files.ts';
+import { printForAgent } from './formats/agent.ts';
+import { printForGithub } from './formats/github.ts';
+import { toJson } from './formats/json.ts';
+import { printText } from './formats/text.ts';
+import type { Format } from './options.ts';
+import type { Run } from './run.ts';
 
 const asJson =
   (convert: (run: Run) => Promise<object> | object) =>
@@ -19,8 +19,8 @@ const PRINTERS: Readonly<Record<Format, (run: Run) => Promise<void> | void>> = {
   agent: printForAgent,
   github: printForGithub,
   json: asJson(toJson),
-  sarif: asJson(async (run) => (await import('./formats/sarif.js')).toSarif(run)),
-  gitlab: asJson(async (run) => (await import('./formats/gitlab.js')).toGitlab(run)),
+  sarif: asJson(async (run) => (await import('./formats/sarif.ts')).toSarif(run)),
+  gitlab: asJson(async (run) => (await import('./formats/gitlab.ts')).toGitlab(run)),
 };
 
 export async function printRun(run: Run): Promise<void> {

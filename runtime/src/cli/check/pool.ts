@@ -1,11 +1,11 @@
 /** Analyses files on the main thread, and adds worker threads once a run proves long enough to repay their start. */
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
-import { packageFolder } from '../installation.js';
-import { findModel } from '../plugin.js';
-import type { AnalyzerSetup, FileReport } from './analyzer.js';
-import type { SourceFile } from './discover.js';
-import type { RunContext } from './run.js';
+import { packageFolder } from '../installation.ts';
+import { findModel } from '../plugin.ts';
+import type { AnalyzerSetup, FileReport } from './analyzer.ts';
+import type { SourceFile } from './discover.ts';
+import type { RunContext } from './run.ts';
 
 /** A worker needs about this long to load the analyser, index the project and reach full speed. */
 const WARM_UP_MS = 2_000;

@@ -1,7 +1,7 @@
 /** The ends of fixes, to show and to compare. The fix of one request moves all others on its key, so it is planned once for all of them. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Project } from 'eslint-plugin-lockproof/project';
-import { findingId, type ReportedFinding } from './result.js';
+import { findingId, type ReportedFinding } from './result.ts';
 
 type Preview = NonNullable<Awaited<ReturnType<Project['previewCompleteFix']>>>;
 type Findings = readonly [ReportedFinding, ...ReportedFinding[]];

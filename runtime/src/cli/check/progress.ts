@@ -1,9 +1,9 @@
 /** Shows progress on long runs, and cancels one that is about to exhaust the heap. */
-import type { Call } from '../command.js';
-import { relativePath } from '../paths.js';
-import { pollEvents } from '../signals.js';
-import { singleLine } from '../terminal.js';
-import { isHeapExhausted } from './v8.js';
+import type { Call } from '../command.ts';
+import { relativePath } from '../paths.ts';
+import { pollEvents } from '../signals.ts';
+import { singleLine } from '../terminal.ts';
+import { isHeapExhausted } from './v8.ts';
 
 const POLL_MS = 100;
 /** A CI log gets a line at this interval, in place of a status line. */

@@ -1,9 +1,9 @@
 /** Removes the records of a baseline that a complete analysis shows to be of no further use. */
-import { relativePath } from '../paths.js';
-import type { FileWrite } from '../replace-files.js';
-import { listRecords, type BaselineRecord } from './baseline-scope.js';
-import { planFormatted, type BaselineUpdate, type Comparison } from './baseline.js';
-import type { RunContext } from './run.js';
+import { relativePath } from '../paths.ts';
+import type { FileWrite } from '../replace-files.ts';
+import { listRecords, type BaselineRecord } from './baseline-scope.ts';
+import { planFormatted, type BaselineUpdate, type Comparison } from './baseline.ts';
+import type { RunContext } from './run.ts';
 
 /**
  * @param before the comparison before a fix. What was unused then stays, since it may be meant for a run with another preset.

@@ -1,12 +1,12 @@
 /** A lock spans files. A run over some of them reports the whole lock, so that it agrees with a run over all. */
 import type { Finding, Lock, Project } from 'eslint-plugin-lockproof/project';
-import type { SourceFile } from './discover.js';
-import type { FileReport } from './analyzer.js';
-import { analyzeFiles } from './pool.js';
-import type { Progress } from './progress.js';
-import { findingId, type ReportedFinding } from './result.js';
-import type { RunContext } from './run.js';
-import type { Selection } from './select.js';
+import type { SourceFile } from './discover.ts';
+import type { FileReport } from './analyzer.ts';
+import { analyzeFiles } from './pool.ts';
+import type { Progress } from './progress.ts';
+import { findingId, type ReportedFinding } from './result.ts';
+import type { RunContext } from './run.ts';
+import type { Selection } from './select.ts';
 
 export const toSourceFile = (path: string): SourceFile => ({ path, language: null, explicit: false });
 

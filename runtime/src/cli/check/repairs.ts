@@ -1,7 +1,7 @@
 /** The entries of a report, each with its repair by hand if it has no automatic fix. */
 import type { Defect, Repair } from 'eslint-plugin-lockproof/project';
-import type { ReportedFinding } from './result.js';
-import type { Run } from './run.js';
+import type { ReportedFinding } from './result.ts';
+import type { Run } from './run.ts';
 
 export interface Entry extends Defect<ReportedFinding> {
   readonly repair: Repair | null;

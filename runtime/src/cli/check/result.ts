@@ -9,9 +9,9 @@ import type {
   Outcome,
   quoteCode,
 } from 'eslint-plugin-lockproof/project';
-import { EXIT, type Exit } from '../command.js';
-import type { Replacement } from '../replace-files.js';
-import type { CheckOptions } from './options.js';
+import { EXIT, type Exit } from '../command.ts';
+import type { Replacement } from '../replace-files.ts';
+import type { CheckOptions } from './options.ts';
 
 /** A file that was not fully analysed. Discovery and configuration add reasons of their own to the model's. */
 export interface FileOutcome {

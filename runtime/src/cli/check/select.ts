@@ -1,13 +1,13 @@
 /** Decides which files a run analyses: the discovered ones, narrowed by `--since`, `--exclude` and `--languages`. */
 import { join, sep } from 'node:path';
 import type { LanguageId } from 'eslint-plugin-lockproof/project';
-import { Problem } from '../command.js';
-import { ancestorsOf, findRepository } from '../paths.js';
-import type { Model } from '../plugin.js';
-import { Discovery, type SourceFile } from './discover.js';
-import { outcomeOf, type FileOutcome } from './result.js';
-import type { CheckContext } from './run.js';
-import { listChangedPaths } from './since.js';
+import { Problem } from '../command.ts';
+import { ancestorsOf, findRepository } from '../paths.ts';
+import type { Model } from '../plugin.ts';
+import { Discovery, type SourceFile } from './discover.ts';
+import { outcomeOf, type FileOutcome } from './result.ts';
+import type { CheckContext } from './run.ts';
+import { listChangedPaths } from './since.ts';
 
 export interface Selection {
   /** The repository, or else the working folder. */

@@ -1,7 +1,7 @@
 /** Planning a fix costs more than finding its defect, so only the fixes that the output shows are planned. */
-import { removesAll } from './previews.js';
-import { countChecked, type CheckResult, type ReportedFinding } from './result.js';
-import type { RunContext } from './run.js';
+import { removesAll } from './previews.ts';
+import { countChecked, type CheckResult, type ReportedFinding } from './result.ts';
+import type { RunContext } from './run.ts';
 
 /** In a project of up to this many files, a plan is cheap, so a plain check makes them all. */
 const MAX_FILES_WITH_ALL_PLANS = 100;

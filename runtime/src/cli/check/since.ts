@@ -1,9 +1,9 @@
 /** `--since REF`: the files that differ from where the current branch left REF. */
 import { devNull } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
-import { Problem } from '../command.js';
-import { ancestorsOf } from '../paths.js';
-import type { CheckContext } from './run.js';
+import { Problem } from '../command.ts';
+import { ancestorsOf } from '../paths.ts';
+import type { CheckContext } from './run.ts';
 
 type Git = (...args: string[]) => string;
 

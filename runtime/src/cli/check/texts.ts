@@ -1,6 +1,6 @@
 /** The messages of `lockproof check`. */
 import { message } from 'eslint-plugin-lockproof/text';
-import { help } from './help-texts.js';
+import { help } from './help-texts.ts';
 
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 

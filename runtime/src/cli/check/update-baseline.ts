@@ -1,14 +1,14 @@
 /** `--update-baseline`: records the baselines anew, unless that would drop what this run has not looked at. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { Problem } from '../command.js';
-import { formatCommand } from '../invocation.js';
-import { relativePath } from '../paths.js';
-import { listRecords } from './baseline-scope.js';
-import { planRecording, readFollowed, type BaselineUpdate } from './baseline.js';
-import type { CheckResult, ReportedFinding } from './result.js';
-import type { RunContext } from './run.js';
-import type { Selection } from './select.js';
+import { Problem } from '../command.ts';
+import { formatCommand } from '../invocation.ts';
+import { relativePath } from '../paths.ts';
+import { listRecords } from './baseline-scope.ts';
+import { planRecording, readFollowed, type BaselineUpdate } from './baseline.ts';
+import type { CheckResult, ReportedFinding } from './result.ts';
+import type { RunContext } from './run.ts';
+import type { Selection } from './select.ts';
 
 interface Recording extends BaselineUpdate {
   /** The findings whose configuration names no baseline. */

@@ -1,8 +1,8 @@
 /** The entry point of a worker thread of `check`. */
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Model } from '../plugin.js';
-import { Analyzer } from './analyzer.js';
-import { claimFiles, type Job, type WorkerMessage } from './pool.js';
+import type { Model } from '../plugin.ts';
+import { Analyzer } from './analyzer.ts';
+import { claimFiles, type Job, type WorkerMessage } from './pool.ts';
 
 const job = workerData as Job;
 const analyzer = new Analyzer((await import(job.modelUrl)) as Model, job.setup);

@@ -1,7 +1,7 @@
 /** Follows a few files through a Docker build, to see which of them each install finds, and where. */
 import { posix } from 'node:path';
 import picomatch from 'picomatch';
-import type { Copy, Instruction } from './dockerfile.js';
+import type { Copy, Instruction } from './dockerfile.ts';
 
 /** By its absolute path in an image or in the build context, the path of each file on disk. */
 export type Files = ReadonlyMap<string, string>;

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, posix } from 'node:path';
-import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../paths.js';
-import { listLockFiles } from '../project.js';
-import { listInstalls, matches, type Install } from './build.js';
-import { isDockerfile, readInstructions, type Instruction } from './dockerfile.js';
+import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../paths.ts';
+import { listLockFiles } from '../project.ts';
+import { listInstalls, matches, type Install } from './build.ts';
+import { isDockerfile, readInstructions, type Instruction } from './dockerfile.ts';
 
 const MAX_DEPTH = 5;
 const SKIPPED = /^(?:node_modules|\.(?:git|yarn|pnpm-store|next|venv))$/;

@@ -1,8 +1,8 @@
 /** Rates a server's settings by their consequences for locks. */
-import { SHORTEST_TTL_MS } from '../../arguments.js';
-import { isReplica } from '../redis/deployment.js';
-import type { Examination } from './examine.js';
-import type { catalog } from './texts.js';
+import { SHORTEST_TTL_MS } from '../../arguments.ts';
+import { isReplica } from '../redis/deployment.ts';
+import type { Examination } from './examine.ts';
+import type { catalog } from './texts.ts';
 
 export interface Fact {
   readonly name: keyof typeof catalog.names;

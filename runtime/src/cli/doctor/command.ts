@@ -1,15 +1,15 @@
 /** `lockproof doctor`: checks whether a Redis deployment is safe for locks. */
 import { randomBytes } from 'node:crypto';
-import { defineCommand, EXIT, Problem, type Output } from '../command.js';
-import { getDefaultUrl, readAddress } from '../redis/address.js';
-import { NoConnectionError } from '../redis/connection.js';
-import { Deployment, type Primary } from '../redis/deployment.js';
-import { ReplyError } from '../redis/resp.js';
-import { wrapped } from '../terminal.js';
-import type { Texts } from '../texts/index.js';
-import { isUnchecked, runChecks, type Fact } from './checks.js';
-import { examine } from './examine.js';
-import { findShardKey } from './shard-key.js';
+import { defineCommand, EXIT, Problem, type Output } from '../command.ts';
+import { getDefaultUrl, readAddress } from '../redis/address.ts';
+import { NoConnectionError } from '../redis/connection.ts';
+import { Deployment, type Primary } from '../redis/deployment.ts';
+import { ReplyError } from '../redis/resp.ts';
+import { wrapped } from '../terminal.ts';
+import type { Texts } from '../texts/index.ts';
+import { isUnchecked, runChecks, type Fact } from './checks.ts';
+import { examine } from './examine.ts';
+import { findShardKey } from './shard-key.ts';
 
 type NodeFact = Fact & { readonly node: string };
 

@@ -1,7 +1,7 @@
 /** Collects what matters to locks from one server. Managed servers and ACLs often deny the informational commands. */
-import type { RedisConnection } from '../redis/connection.js';
-import { parseFields, readServerInfo, type Fields } from '../redis/deployment.js';
-import { runTrial, type Trial } from './trial.js';
+import type { RedisConnection } from '../redis/connection.ts';
+import { parseFields, readServerInfo, type Fields } from '../redis/deployment.ts';
+import { runTrial, type Trial } from './trial.ts';
 
 export interface Examination {
   readonly info: Fields;

@@ -1,6 +1,6 @@
 /** Finds a key on a given shard. https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/#key-distribution-model */
-import { hashedPart } from '../../companion.js';
-import type { Primary } from '../redis/deployment.js';
+import { hashedPart } from '../../companion.ts';
+import type { Primary } from '../redis/deployment.ts';
 
 const SLOTS = 16_384;
 const CRC16_POLYNOMIAL = 0x1021;

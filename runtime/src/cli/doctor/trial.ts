@@ -1,11 +1,11 @@
 /** Runs the real runtime over the doctor's connection, so that the two cannot disagree about the commands that a lock needs. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ADAPTER, byCommand, type ClientAdapter } from '../../clients/adapter.js';
-import { systemClock } from '../../clock.js';
-import { createLocks } from '../../index.js';
-import { messageOf } from '../errors.js';
-import type { RedisConnection } from '../redis/connection.js';
-import { ReplyError } from '../redis/resp.js';
+import { ADAPTER, byCommand, type ClientAdapter } from '../../clients/adapter.ts';
+import { systemClock } from '../../clock.ts';
+import { createLocks } from '../../index.ts';
+import { messageOf } from '../errors.ts';
+import type { RedisConnection } from '../redis/connection.ts';
+import { ReplyError } from '../redis/resp.ts';
 
 const TTL_MS = 10_000;
 /** A renewal sends PEXPIRE only after some of the TTL has elapsed. */

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { LanguageId } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import { defineCommand, EXIT, limitArguments, Problem, type Output } from '../command.js';
-import { formatCommand } from '../invocation.js';
-import { ancestorsOf, relativePath } from '../paths.js';
-import { loadModel, type Model } from '../plugin.js';
-import { rowsOf, wrapped } from '../terminal.js';
-import type { Texts } from '../texts/index.js';
-import { parseExplanation, readGuide } from './page.js';
+import { defineCommand, EXIT, limitArguments, Problem, type Output } from '../command.ts';
+import { formatCommand } from '../invocation.ts';
+import { ancestorsOf, relativePath } from '../paths.ts';
+import { loadModel, type Model } from '../plugin.ts';
+import { rowsOf, wrapped } from '../terminal.ts';
+import type { Texts } from '../texts/index.ts';
+import { parseExplanation, readGuide } from './page.ts';
 
 const BUILD_FILES: readonly (readonly [LanguageId, ...string[]])[] = [
   ['go', 'go.mod'],

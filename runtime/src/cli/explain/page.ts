@@ -1,7 +1,7 @@
 /** Reads the installed rule pages and language guides. All rule pages share one structure. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageFolder } from '../installation.js';
+import { packageFolder } from '../installation.ts';
 
 /** Returns the section on Go, Java or Python of the page that they share. */
 export const readGuide = (language: string): string =>

@@ -1,14 +1,14 @@
 /** `lockproof init-test`: every race that `lockproof prove` knows, as a test of the project. */
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
-import { ARG, readArgs } from '../args.js';
-import { defineCommand, EXIT, Problem } from '../command.js';
-import { INSTALL_GUIDE } from '../installation.js';
-import { findPackage } from '../project.js';
-import { resolveModule } from '../prove/load-module.js';
-import { writeFiles } from '../write-files.js';
-import { planTest } from './plan.js';
-import { COMMANDS } from './template.js';
+import { ARG, readArgs } from '../args.ts';
+import { defineCommand, EXIT, Problem } from '../command.ts';
+import { INSTALL_GUIDE } from '../installation.ts';
+import { findPackage } from '../project.ts';
+import { resolveModule } from '../prove/load-module.ts';
+import { writeFiles } from '../write-files.ts';
+import { planTest } from './plan.ts';
+import { COMMANDS } from './template.ts';
 
 const quoteForShell = (path: string): string =>
   /^[\p{L}\d_./\\@-]+$/u.test(path) ? path : `"${path.replace(/["$`]/g, '\\$&')}"`;

@@ -1,10 +1,10 @@
 /** Plans the text and location of the race test. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
-import { relativePath } from '../paths.js';
-import type { Texts } from '../texts/index.js';
-import { readProject, type Project } from './runner.js';
-import { renderTest } from './template.js';
+import { relativePath } from '../paths.ts';
+import type { Texts } from '../texts/index.ts';
+import { readProject, type Project } from './runner.ts';
+import { renderTest } from './template.ts';
 
 /** Where projects keep their tests; beside the module when there is none of these. */
 const FOLDERS = ['test', 'tests', '__tests__'];

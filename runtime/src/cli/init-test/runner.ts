@@ -1,9 +1,9 @@
 /** Detects the test runner of a project from its package.json. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Problem } from '../command.js';
-import { parseManifest, type Manifest } from '../manifest.js';
-import type { Texts } from '../texts/index.js';
+import { Problem } from '../command.ts';
+import { parseManifest, type Manifest } from '../manifest.ts';
+import type { Texts } from '../texts/index.ts';
 
 type Runner = 'vitest' | 'jest' | 'node:test';
 

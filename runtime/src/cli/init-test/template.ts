@@ -1,6 +1,6 @@
 /** The text of the test. */
-import type { Texts } from '../texts/index.js';
-import type { Project } from './runner.js';
+import type { Texts } from '../texts/index.ts';
+import type { Project } from './runner.ts';
 
 export interface TestOptions extends Pick<Project, 'runner' | 'esm'> {
   /** The module of the lock functions, from the test's folder. */

@@ -1,10 +1,10 @@
 /** Plans the edits that make `lockproof.config.json` name a baseline, so that `check`, ESLint and the editor all read it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { Run } from '../check/run.js';
-import { ancestorsOf, relativePath } from '../paths.js';
-import type { TextChange } from './edits.js';
-import { findSchema } from './plan.js';
+import type { Run } from '../check/run.ts';
+import { ancestorsOf, relativePath } from '../paths.ts';
+import type { TextChange } from './edits.ts';
+import { findSchema } from './plan.ts';
 
 export const BASELINE_FILE = 'lockproof-baseline.json';
 

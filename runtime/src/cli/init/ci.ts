@@ -1,13 +1,13 @@
 /** The last steps of `init --ci`: it offers a baseline of the findings that are left, and a job that fails on new ones. */
-import { planRecording } from '../check/baseline.js';
-import type { Run } from '../check/run.js';
-import { formatCommand } from '../invocation.js';
-import { relativePath } from '../paths.js';
-import type { FileWrite } from '../replace-files.js';
-import { writeFiles } from '../write-files.js';
-import { BASELINE_FILE, planBaselineKeys } from './baseline.js';
-import { formatText, showChanges, toFileWrite, type TextChange } from './edits.js';
-import { planJobs } from './jobs.js';
+import { planRecording } from '../check/baseline.ts';
+import type { Run } from '../check/run.ts';
+import { formatCommand } from '../invocation.ts';
+import { relativePath } from '../paths.ts';
+import type { FileWrite } from '../replace-files.ts';
+import { writeFiles } from '../write-files.ts';
+import { BASELINE_FILE, planBaselineKeys } from './baseline.ts';
+import { formatText, showChanges, toFileWrite, type TextChange } from './edits.ts';
+import { planJobs } from './jobs.ts';
 
 export interface CiSetup {
   /** The baseline that the configuration now names; null if that has not changed. */

@@ -1,13 +1,13 @@
 /** Text edits, and their preview. */
 import { isUtf8 } from 'node:buffer';
 import type { Edit } from 'eslint-plugin-lockproof/project';
-import { Problem } from '../command.js';
-import { hunksBetween } from '../lines.js';
-import { readOrNull, relativePath } from '../paths.js';
-import type { Model } from '../plugin.js';
-import type { FileWrite } from '../replace-files.js';
-import type { Terminal } from '../terminal.js';
-import type { Texts } from '../texts/index.js';
+import { Problem } from '../command.ts';
+import { hunksBetween } from '../lines.ts';
+import { readOrNull, relativePath } from '../paths.ts';
+import type { Model } from '../plugin.ts';
+import type { FileWrite } from '../replace-files.ts';
+import type { Terminal } from '../terminal.ts';
+import type { Texts } from '../texts/index.ts';
 
 export interface TextChange {
   readonly path: string;

@@ -1,6 +1,6 @@
 /** Adds the rules to an `.eslintrc`, in JSON or CommonJS. */
 import type { Edit } from 'eslint-plugin-lockproof/project';
-import { append, nameOf, type Node } from './syntax.js';
+import { append, nameOf, type Node } from './syntax.ts';
 
 export const propertyOf = (object: Node, name: string): Node | undefined =>
   (object.properties as Node[]).find(({ key }) => nameOf(key) === name)?.value as Node | undefined;

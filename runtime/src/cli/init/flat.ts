@@ -1,6 +1,6 @@
 /** Adds the rules to an `eslint.config` file. */
 import type { Edit } from 'eslint-plugin-lockproof/project';
-import { append, exported, type Node } from './syntax.js';
+import { append, exported, type Node } from './syntax.ts';
 
 const entryOf = (name: string): string => `lockproof.configs.${name}`;
 

@@ -1,16 +1,16 @@
 /** What is left for the user to do after `init`. */
 import { dirname, join, resolve } from 'node:path';
-import { findDockerFaults, type DockerFault } from '../docker/faults.js';
-import { usesLockproof } from '../eslint-levels.js';
-import { formatCommand, quote } from '../invocation.js';
-import { isLocalSpec, isPublished, listTarballs, manifestFor, readManifest, RUNTIME } from '../manifest.js';
-import { relativePath } from '../paths.js';
-import { findInstallRoot } from '../project.js';
-import type { Texts } from '../texts/index.js';
-import { listIgnoredByGit } from './ignored.js';
-import { isCheckedInCi } from './jobs.js';
-import { listEslintConfigs, listFolders } from './linters.js';
-import type { ConfigPlan } from './plan.js';
+import { findDockerFaults, type DockerFault } from '../docker/faults.ts';
+import { usesLockproof } from '../eslint-levels.ts';
+import { formatCommand, quote } from '../invocation.ts';
+import { isLocalSpec, isPublished, listTarballs, manifestFor, readManifest, RUNTIME } from '../manifest.ts';
+import { relativePath } from '../paths.ts';
+import { findInstallRoot } from '../project.ts';
+import type { Texts } from '../texts/index.ts';
+import { listIgnoredByGit } from './ignored.ts';
+import { isCheckedInCi } from './jobs.ts';
+import { listEslintConfigs, listFolders } from './linters.ts';
+import type { ConfigPlan } from './plan.ts';
 
 interface TarballFaults {
   readonly docker: DockerFault[];

@@ -1,8 +1,8 @@
 /** Reads what a new job has to fit in a GitLab pipeline: https://docs.gitlab.com/ci/yaml/ */
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { tryOrNull } from '../errors.js';
-import { readOrEmpty } from '../paths.js';
+import { tryOrNull } from '../errors.ts';
+import { readOrEmpty } from '../paths.ts';
 
 type Mapping = Readonly<Record<string, unknown>>;
 

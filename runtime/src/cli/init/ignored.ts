@@ -1,6 +1,6 @@
 /** CI has only what is committed, and many projects let Git ignore `*.tgz` or their lock file. */
 import { spawnSync } from 'node:child_process';
-import { relativePath } from '../paths.js';
+import { relativePath } from '../paths.ts';
 
 /** The files that a commit would leave out, relative to the working directory. Empty without Git or a repository. */
 export function listIgnoredByGit(paths: readonly string[]): string[] {

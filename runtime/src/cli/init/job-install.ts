@@ -1,9 +1,9 @@
 /** The commands with which a CI job installs a project, with the version of the package manager that the project uses. */
 import { join } from 'node:path';
-import { readManifest } from '../manifest.js';
-import { readOrEmpty } from '../paths.js';
-import { findInstallRoot, installingAll, listLockFiles, managerOf, type ManagerName } from '../project.js';
-import { listIgnoredByGit } from './ignored.js';
+import { readManifest } from '../manifest.ts';
+import { readOrEmpty } from '../paths.ts';
+import { findInstallRoot, installingAll, listLockFiles, managerOf, type ManagerName } from '../project.ts';
+import { listIgnoredByGit } from './ignored.ts';
 
 interface Setup {
   /** The commands that get the package manager itself. */

@@ -1,9 +1,9 @@
 /** The version of Node for a CI job: the project's, as long as Lockproof runs on it. */
 import { join } from 'node:path';
 import { majorOfNode, MIN_NODE_MAJOR } from '../../../../eslint-plugin/dist/api/internal.js';
-import { readManifest, type Manifest } from '../manifest.js';
-import { ancestorsOf, readOrEmpty, relativePath } from '../paths.js';
-import { listIgnoredByGit } from './ignored.js';
+import { readManifest, type Manifest } from '../manifest.ts';
+import { ancestorsOf, readOrEmpty, relativePath } from '../paths.ts';
+import { listIgnoredByGit } from './ignored.ts';
 
 export interface NodeVersion {
   /** A whole or partial version, or an alias such as `lts/*`. */

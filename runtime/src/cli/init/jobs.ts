@@ -1,12 +1,12 @@
 /** Plans the CI job that runs `lockproof check`, for a repository on GitHub or GitLab. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../paths.js';
-import { findInstallRoot, runningLockproof } from '../project.js';
-import type { TextChange } from './edits.js';
-import { readPipeline, type Pipeline } from './gitlab-pipeline.js';
-import { findEnginesOverride, listInstallCommands } from './job-install.js';
-import { findNodeVersion, type NodeVersion } from './job-node.js';
+import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../paths.ts';
+import { findInstallRoot, runningLockproof } from '../project.ts';
+import type { TextChange } from './edits.ts';
+import { readPipeline, type Pipeline } from './gitlab-pipeline.ts';
+import { findEnginesOverride, listInstallCommands } from './job-install.ts';
+import { findNodeVersion, type NodeVersion } from './job-node.ts';
 
 const WORKFLOWS = '.github/workflows';
 const GITLAB = '.gitlab-ci.yml';

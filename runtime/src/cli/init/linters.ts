@@ -1,11 +1,11 @@
 /** How a project lints before Lockproof comes. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { tryOrNull } from '../errors.js';
-import type { ConfigFile } from '../eslint-levels.js';
-import { findEslintConfig, readsEslintrc } from '../eslint.js';
-import { readManifest } from '../manifest.js';
-import { ancestorsOf, findRepository } from '../paths.js';
+import { tryOrNull } from '../errors.ts';
+import type { ConfigFile } from '../eslint-levels.ts';
+import { findEslintConfig, readsEslintrc } from '../eslint.ts';
+import { readManifest } from '../manifest.ts';
+import { ancestorsOf, findRepository } from '../paths.ts';
 
 /** Other linters, and tools that run ESLint themselves. Up to version 15, `next build` does so as soon as there is a configuration. */
 const LINTING_PACKAGES = [

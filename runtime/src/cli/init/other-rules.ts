@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import type { ESLint, Linter } from 'eslint';
-import type { ConfigFile } from '../eslint-levels.js';
-import { findNearestFlatConfig, listEslintConfigs, listFolders } from './linters.js';
+import type { ConfigFile } from '../eslint-levels.ts';
+import { findNearestFlatConfig, listEslintConfigs, listFolders } from './linters.ts';
 
 /** The enabled rules with their levels and options. Empty for a file that ESLint does not lint. */
 export async function readOtherRules(eslint: ESLint, file: string): Promise<string[]> {

@@ -2,17 +2,17 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Edit } from 'eslint-plugin-lockproof/project';
-import { tryOrNull } from '../errors.js';
-import { createEslint, findEslintConfig, readsEslintrc, type ConfigKind } from '../eslint.js';
-import { ancestorsOf, findRepository, readOrEmpty } from '../paths.js';
-import { PLUGIN, type Model } from '../plugin.js';
-import { findInstallRoot, findPackage } from '../project.js';
-import { apply } from './edits.js';
-import { addToEslintrc, propertyOf } from './eslintrc.js';
-import { addToFlat, newConfig } from './flat.js';
-import { hasLintSetup } from './linters.js';
-import { readOtherRules } from './other-rules.js';
-import { exported, type Node } from './syntax.js';
+import { tryOrNull } from '../errors.ts';
+import { createEslint, findEslintConfig, readsEslintrc, type ConfigKind } from '../eslint.ts';
+import { ancestorsOf, findRepository, readOrEmpty } from '../paths.ts';
+import { PLUGIN, type Model } from '../plugin.ts';
+import { findInstallRoot, findPackage } from '../project.ts';
+import { apply } from './edits.ts';
+import { addToEslintrc, propertyOf } from './eslintrc.ts';
+import { addToFlat, newConfig } from './flat.ts';
+import { hasLintSetup } from './linters.ts';
+import { readOtherRules } from './other-rules.ts';
+import { exported, type Node } from './syntax.ts';
 
 /** An install from git exports the plugin as a sub-path. */
 const PLUGIN_SPECIFIERS = [PLUGIN, 'lockproof/eslint-plugin'];

@@ -1,7 +1,7 @@
 /** The messages of `lockproof init`. */
 import { message } from 'eslint-plugin-lockproof/text';
-import { DOCKER_TEXTS } from '../docker/texts.js';
-import { INSTALL_TEXTS } from '../install/texts.js';
+import { DOCKER_TEXTS } from '../docker/texts.ts';
+import { INSTALL_TEXTS } from '../install/texts.ts';
 
 export const catalog = {
   summary: { en: 'configure Lockproof, and run the first check', zh: '配置 Lockproof，并执行首次检查' },

@@ -1,14 +1,14 @@
 /** Writes the planned configuration, and takes it back unless the project's own lint stays as it was. */
 import { rmSync, statSync, utimesSync } from 'node:fs';
 import type { ESLint, Linter } from 'eslint';
-import { createEslint, describeConfigError, type ConfigKind } from '../eslint.js';
-import { relativePath } from '../paths.js';
-import { replaceFile } from '../replace-files.js';
-import type { Texts } from '../texts/index.js';
-import { writeFiles, type Writer } from '../write-files.js';
-import { toFileWrite } from './edits.js';
-import { listHiddenConfigs, listSamples, readOtherRules } from './other-rules.js';
-import { PRESET, type ConfigPlan } from './plan.js';
+import { createEslint, describeConfigError, type ConfigKind } from '../eslint.ts';
+import { relativePath } from '../paths.ts';
+import { replaceFile } from '../replace-files.ts';
+import type { Texts } from '../texts/index.ts';
+import { writeFiles, type Writer } from '../write-files.ts';
+import { toFileWrite } from './edits.ts';
+import { listHiddenConfigs, listSamples, readOtherRules } from './other-rules.ts';
+import { PRESET, type ConfigPlan } from './plan.ts';
 
 const PROBED_FILE = 'lock.js';
 const PROBED_RULE = 'lockproof/no-blind-release';

@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { addRuntime, parseManifest, restoreDependencies, RUNTIME } from '../manifest.js';
-import { readOrNull } from '../paths.js';
-import { replaceFile } from '../replace-files.js';
-import { listsRuntime } from './manager.js';
+import { addRuntime, parseManifest, restoreDependencies, RUNTIME } from '../manifest.ts';
+import { readOrNull } from '../paths.ts';
+import { replaceFile } from '../replace-files.ts';
+import { listsRuntime } from './manager.ts';
 
 interface Change {
   readonly path: string;

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Localized } from 'eslint-plugin-lockproof/text';
-import { Problem } from '../command.js';
-import { CHOSEN_MANAGER, findInstallRoot, listManagersIn } from '../project.js';
-import type { Terminal } from '../terminal.js';
-import type { INSTALL_TEXTS } from './texts.js';
+import { Problem } from '../command.ts';
+import { CHOSEN_MANAGER, findInstallRoot, listManagersIn } from '../project.ts';
+import type { Terminal } from '../terminal.ts';
+import type { INSTALL_TEXTS } from './texts.ts';
 
 /**
  * Asks for the package manager if the project's files leave it open. `--yes` is no answer to that.

@@ -1,9 +1,9 @@
 /** What can be known of a package's manager without running it: whether it can run, and what it has installed. */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, win32 } from 'node:path';
-import { findRuntimeSpec, isPublished, parseManifest, RUNTIME } from '../manifest.js';
-import { ancestorsOf, readOrEmpty } from '../paths.js';
-import { managerOf } from '../project.js';
+import { findRuntimeSpec, isPublished, parseManifest, RUNTIME } from '../manifest.ts';
+import { ancestorsOf, readOrEmpty } from '../paths.ts';
+import { managerOf } from '../project.ts';
 
 type System = Pick<NodeJS.Process, 'env' | 'platform'>;
 

@@ -1,11 +1,11 @@
 /** Installs what a `package.json` lists, with its own package manager. The editor and a clone's `npm run init` share this folder. */
 import { dirname } from 'node:path';
 import type { Localized } from 'eslint-plugin-lockproof/text';
-import { installingAll, listManagerFiles } from '../project.js';
-import type { Changes } from './changes.js';
-import { runCommand } from './command.js';
-import { isRuntimeInstalled } from './manager.js';
-import type { INSTALL_TEXTS } from './texts.js';
+import { installingAll, listManagerFiles } from '../project.ts';
+import type { Changes } from './changes.ts';
+import { runCommand } from './command.ts';
+import { isRuntimeInstalled } from './manager.ts';
+import type { INSTALL_TEXTS } from './texts.ts';
 
 const TIMEOUT_MINUTES = 10;
 const MAX_CAUSE_LINES = 3;

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { readOrEmpty } from '../paths.js';
-import type { Changes } from './changes.js';
+import { readOrEmpty } from '../paths.ts';
+import type { Changes } from './changes.ts';
 
 export interface Tarball {
   readonly path: string;

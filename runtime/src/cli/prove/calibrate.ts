@@ -1,13 +1,13 @@
 /** Acquires and releases once, to learn the lock's key, TTL and calling convention. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LockFunctions } from '../../testing/prove.js';
-import { Problem } from '../command.js';
-import { messageOf } from '../errors.js';
-import type { Texts } from '../texts/index.js';
-import { bindAcquire, bindFunctions, isRefusal, bindSection, type SharedArguments } from './calls.js';
-import { listDoubtfulParameters, formatSignatures, type Found } from './functions.js';
-import { probe, type Probe } from './probe.js';
-import type { Target } from './target.js';
+import type { LockFunctions } from '../../testing/prove.ts';
+import { Problem } from '../command.ts';
+import { messageOf } from '../errors.ts';
+import type { Texts } from '../texts/index.ts';
+import { bindAcquire, bindFunctions, isRefusal, bindSection, type SharedArguments } from './calls.ts';
+import { listDoubtfulParameters, formatSignatures, type Found } from './functions.ts';
+import { probe, type Probe } from './probe.ts';
+import type { Target } from './target.ts';
 
 /** A lock that is ready for the timelines. */
 export interface Subject extends Probe {

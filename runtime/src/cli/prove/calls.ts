@@ -1,9 +1,9 @@
 /** Adapts the user's lock functions to the interface of `proveLock`. */
 import { randomUUID } from 'node:crypto';
-import type { LockFunctions } from '../../testing/prove.js';
-import { functionsOfSection, type Entered } from '../../testing/sections.js';
-import type { AnyFunction, Call, Found, Owner } from './functions.js';
-import { flatten, type Parameter, type Role } from './parameters.js';
+import type { LockFunctions } from '../../testing/prove.ts';
+import { functionsOfSection, type Entered } from '../../testing/sections.ts';
+import type { AnyFunction, Call, Found, Owner } from './functions.ts';
+import { flatten, type Parameter, type Role } from './parameters.ts';
 
 /** The arguments that all calls share. */
 export interface SharedArguments {

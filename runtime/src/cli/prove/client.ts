@@ -1,10 +1,10 @@
 /** A client of the user's own library, for functions that take one. */
 import type { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { Problem } from '../command.js';
-import { findPackage, installing } from '../project.js';
-import type { Texts } from '../texts/index.js';
-import type { Server } from './target.js';
+import { Problem } from '../command.ts';
+import { findPackage, installing } from '../project.ts';
+import type { Texts } from '../texts/index.ts';
+import type { Server } from './target.ts';
 
 interface Ioredis {
   Redis: new (url: string) => object;

@@ -1,20 +1,20 @@
 /** `lockproof prove`: the timelines against the user's own lock functions. */
 import { subscribe } from 'node:diagnostics_channel';
 import { resolve } from 'node:path';
-import { checkTtl } from '../../arguments.js';
-import { LOST_CHANNEL } from '../../losses.js';
-import { proveLock, type TimelineProof } from '../../testing/prove.js';
-import { lateReleaseTimeline, timelines, type Timeline } from '../../testing/timelines.js';
-import { ARG, readArgs } from '../args.js';
-import { defineCommand, EXIT, Problem } from '../command.js';
-import { tryOrNull } from '../errors.js';
-import type { Texts } from '../texts/index.js';
-import { connectClient } from './client.js';
-import { findLock, takesClient } from './functions.js';
-import { loadModule } from './load-module.js';
-import { calibrate } from './calibrate.js';
-import { findUnproven, toJson, printSummary, printProof, printHeader } from './print.js';
-import { openTarget, type Target } from './target.js';
+import { checkTtl } from '../../arguments.ts';
+import { LOST_CHANNEL } from '../../losses.ts';
+import { proveLock, type TimelineProof } from '../../testing/prove.ts';
+import { lateReleaseTimeline, timelines, type Timeline } from '../../testing/timelines.ts';
+import { ARG, readArgs } from '../args.ts';
+import { defineCommand, EXIT, Problem } from '../command.ts';
+import { tryOrNull } from '../errors.ts';
+import type { Texts } from '../texts/index.ts';
+import { connectClient } from './client.ts';
+import { findLock, takesClient } from './functions.ts';
+import { loadModule } from './load-module.ts';
+import { calibrate } from './calibrate.ts';
+import { findUnproven, toJson, printSummary, printProof, printHeader } from './print.ts';
+import { openTarget, type Target } from './target.ts';
 
 /** A key with a longer TTL is expired early instead of waited for. */
 const MAX_PAUSE_MS = 2_500;

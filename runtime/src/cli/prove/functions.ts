@@ -1,9 +1,9 @@
 /** Finds the exports that acquire, release and renew a lock, by their names. */
 import { LOCK_API_NAMES } from 'lockproof-engine/vocabulary';
-import { Problem } from '../command.js';
-import { tryOrNull } from '../errors.js';
-import type { Texts } from '../texts/index.js';
-import { flatten, readParameters, type FunctionRole, type Parameter } from './parameters.js';
+import { Problem } from '../command.ts';
+import { tryOrNull } from '../errors.ts';
+import type { Texts } from '../texts/index.ts';
+import { flatten, readParameters, type FunctionRole, type Parameter } from './parameters.ts';
 
 export type AnyFunction = (...args: unknown[]) => unknown;
 type Act = Exclude<FunctionRole, 'constructor'>;

@@ -1,5 +1,5 @@
 /** Infers the role of each parameter of a lock function from its name. This is a heuristic. */
-import { readSignature, type Declared, type Fn } from './signature.js';
+import { readSignature, type Declared, type Fn } from './signature.ts';
 
 /** What a lock function may be given. */
 export type Role =

@@ -1,13 +1,13 @@
 /** A proof as text, and as one JSON object. */
-import { drawTimeline } from '../../testing/draw.js';
-import type { TimelineProof } from '../../testing/prove.js';
-import type { Output } from '../command.js';
-import { messageOf } from '../errors.js';
-import { formatCommand } from '../invocation.js';
-import type { Texts } from '../texts/index.js';
-import { findCause } from './cause.js';
-import { formatSignatures, type Found } from './functions.js';
-import type { Target } from './target.js';
+import { drawTimeline } from '../../testing/draw.ts';
+import type { TimelineProof } from '../../testing/prove.ts';
+import type { Output } from '../command.ts';
+import { messageOf } from '../errors.ts';
+import { formatCommand } from '../invocation.ts';
+import type { Texts } from '../texts/index.ts';
+import { findCause } from './cause.ts';
+import { formatSignatures, type Found } from './functions.ts';
+import type { Target } from './target.ts';
 
 /** Prints the functions, the server and the keys that the run uses. */
 export function printHeader({ terminal, texts }: Output, module: string, found: Found, target: Target): void {

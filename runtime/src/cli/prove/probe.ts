@@ -1,5 +1,5 @@
 /** Reads a lock's real key name and TTL after the first acquire. */
-import type { Keys } from './target.js';
+import type { Keys } from './target.ts';
 
 export interface Probe {
   /** The key as Redis has it, for the name that a function was given. */

@@ -3,9 +3,9 @@
  * a TCP proxy would be bypassed by Cluster redirects and by hard-coded addresses, and would fail TLS host name checks.
  */
 import { Socket } from 'node:net';
-import { ADAPTER } from '../../clients/adapter.js';
-import type { ReplyControl } from '../../testing/fault-proxy.js';
-import { cliSockets } from '../redis/connection.js';
+import { ADAPTER } from '../../clients/adapter.ts';
+import type { ReplyControl } from '../../testing/fault-proxy.ts';
+import { cliSockets } from '../redis/connection.ts';
 
 export class ReplyGate implements ReplyControl {
   #withheld: (() => void)[] | null = null;

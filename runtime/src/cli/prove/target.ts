@@ -1,14 +1,14 @@
 /** The Redis that a lock is proven on: the user's, one that is started for it, or one in memory. */
 import { randomBytes } from 'node:crypto';
-import { startFaultProxy } from '../../testing/fault-proxy.js';
-import { InMemoryRedis } from '../../testing/memory/index.js';
-import type { VirtualClock } from '../../testing/memory/virtual-clock.js';
-import { NoRedisServerError, startRedisServer } from '../../testing/redis-server.js';
-import { Problem, type Call } from '../command.js';
-import { readAddress, withEndpoint, type Address } from '../redis/address.js';
-import { Deployment } from '../redis/deployment.js';
-import { Keyspace } from '../redis/keyspace.js';
-import { gateMethods, gateSockets, ReplyGate } from './reply-gate.js';
+import { startFaultProxy } from '../../testing/fault-proxy.ts';
+import { InMemoryRedis } from '../../testing/memory/index.ts';
+import type { VirtualClock } from '../../testing/memory/virtual-clock.ts';
+import { NoRedisServerError, startRedisServer } from '../../testing/redis-server.ts';
+import { Problem, type Call } from '../command.ts';
+import { readAddress, withEndpoint, type Address } from '../redis/address.ts';
+import { Deployment } from '../redis/deployment.ts';
+import { Keyspace } from '../redis/keyspace.ts';
+import { gateMethods, gateSockets, ReplyGate } from './reply-gate.ts';
 
 /** Inspects keys independently of the functions under test. */
 export type Keys = Pick<Keyspace, 'find' | 'get' | 'pexpire' | 'pttl'>;

@@ -1,9 +1,9 @@
 /** The messages of `lockproof prove`. */
 import { message } from 'eslint-plugin-lockproof/text';
-import { describeStep } from '../../testing/draw.js';
-import type { NotApplicable } from '../../testing/prove.js';
-import type { Timeline } from '../../testing/timelines.js';
-import { REASONS_ZH, TITLES_ZH, translateStep } from './timeline-texts.js';
+import { describeStep } from '../../testing/draw.ts';
+import type { NotApplicable } from '../../testing/prove.ts';
+import type { Timeline } from '../../testing/timelines.ts';
+import { REASONS_ZH, TITLES_ZH, translateStep } from './timeline-texts.ts';
 
 /** The actor that caused a fault, and the other one. */
 type Actors = Readonly<Record<'who' | 'other', string>>;

@@ -1,6 +1,6 @@
 /** Chinese for the texts that `lockproof/testing` provides in English. */
-import type { NotApplicable } from '../../testing/prove.js';
-import type { ObservedStep } from '../../testing/run.js';
+import type { NotApplicable } from '../../testing/prove.ts';
+import type { ObservedStep } from '../../testing/run.ts';
 
 export const TITLES_ZH: Readonly<Record<string, string>> = {
   founding: '持有者停顿超过 TTL 后，不会误删下一个持有者的锁',

@@ -1,5 +1,5 @@
 /** Parses the address of a Redis server. */
-import { tryOrNull } from '../errors.js';
+import { tryOrNull } from '../errors.ts';
 
 export interface Address {
   /** Normalised for client libraries. */

@@ -1,10 +1,10 @@
 /** A minimal Redis connection, so that the commands need no client library. */
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { Problem } from '../command.js';
-import { messageOf } from '../errors.js';
-import type { Address } from './address.js';
-import { encode, ReplyError, ReplyReader, type Reply, type ReplyParser } from './resp.js';
+import { Problem } from '../command.ts';
+import { messageOf } from '../errors.ts';
+import type { Address } from './address.ts';
+import { encode, ReplyError, ReplyReader, type Reply, type ReplyParser } from './resp.ts';
 
 /** A pending command fails after this much silence. */
 const TIMEOUT_MS = 5_000;

@@ -1,7 +1,7 @@
 /** Discovers the primaries behind an address: a single server, a Cluster node or a Sentinel. */
-import { withEndpoint, type Address } from './address.js';
-import { NoConnectionError, RedisConnection } from './connection.js';
-import type { Reply } from './resp.js';
+import { withEndpoint, type Address } from './address.ts';
+import { NoConnectionError, RedisConnection } from './connection.ts';
+import type { Reply } from './resp.ts';
 
 export type Fields = ReadonlyMap<string, string>;
 

@@ -1,6 +1,6 @@
 /** Key commands across all primaries of a deployment. */
-import type { Deployment } from './deployment.js';
-import { ReplyError, type Reply } from './resp.js';
+import type { Deployment } from './deployment.ts';
+import { ReplyError, type Reply } from './resp.ts';
 
 /** Keys per SCAN call: few enough not to block the server. */
 const SCAN_STEP = '1000';

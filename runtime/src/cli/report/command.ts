@@ -3,15 +3,15 @@ import { existsSync, readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import type { FileSummary, LanguageId } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import { readEslintConfigs } from '../check/eslint-config.js';
-import { listCalls } from '../check/result.js';
-import { defineCommand, EXIT, limitArguments, Problem } from '../command.js';
-import { readGuide } from '../explain/page.js';
-import { loadModel, type Model } from '../plugin.js';
-import { version } from '../installation.js';
-import { selectExcerpt } from './excerpt.js';
-import { anonymizeTokens } from './names.js';
-import { tokenize } from './tokens.js';
+import { readEslintConfigs } from '../check/eslint-config.ts';
+import { listCalls } from '../check/result.ts';
+import { defineCommand, EXIT, limitArguments, Problem } from '../command.ts';
+import { readGuide } from '../explain/page.ts';
+import { loadModel, type Model } from '../plugin.ts';
+import { version } from '../installation.ts';
+import { selectExcerpt } from './excerpt.ts';
+import { anonymizeTokens } from './names.ts';
+import { tokenize } from './tokens.ts';
 
 const FLAGS = { 'no-eslint-config': { type: 'boolean' } } as const;
 

@@ -2,7 +2,7 @@
  * Cuts a file down to the declarations at some offsets and those that they refer to. Declarations are found by a heuristic that
  * works in every language, their indentation; the caller checks that the excerpt still reproduces the finding.
  */
-import type { Token } from './tokens.js';
+import type { Token } from './tokens.ts';
 
 interface Declaration {
   /** For a class, without its members. */

@@ -2,7 +2,7 @@
  * Decides which literals an excerpt may show. Any string or number may be a secret, even one of common words, so only those that
  * have the form of a key, a command, a script, a module or a duration stay.
  */
-import type { Token } from './tokens.js';
+import type { Token } from './tokens.ts';
 
 const SECRET_WORD = String.raw`(?:pass(?:word|wd|phrase|code)?|pwd?|pin|secret|credentials?|auth|token|(?:api|access|private|secret)_?key)`;
 const SECRET_NAME = new RegExp(`${SECRET_WORD}$`, 'i');

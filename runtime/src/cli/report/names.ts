@@ -1,7 +1,7 @@
 /** Replaces the words and literals that could identify a project, or be a secret. Each gets one replacement throughout, so the code keeps its meaning. */
 import type { LanguageId } from 'eslint-plugin-lockproof/project';
-import { keepsNumber, keepsWords } from './literals.js';
-import { tokenize, type Token } from './tokens.js';
+import { keepsNumber, keepsWords } from './literals.ts';
+import { tokenize, type Token } from './tokens.ts';
 
 /** Keywords, standard libraries and Redis clients of the supported languages. */
 const PUBLIC_WORDS = `

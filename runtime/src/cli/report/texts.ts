@@ -1,6 +1,6 @@
 /** The messages of `lockproof report`. */
 import { message } from 'eslint-plugin-lockproof/text';
-import { catalog as check } from '../check/texts.js';
+import { catalog as check } from '../check/texts.ts';
 
 export const catalog = {
   summary: {

@@ -1,15 +1,15 @@
 /** The CLI's messages in each language. Every command keeps its catalog beside its code. */
 import { languageOf, localize, type Localized } from 'eslint-plugin-lockproof/text';
-import { catalog as check } from '../check/texts.js';
-import { catalog as doctor } from '../doctor/texts.js';
-import { catalog as explain } from '../explain/texts.js';
-import { catalog as init } from '../init/texts.js';
-import { catalog as initTest } from '../init-test/texts.js';
-import { catalog as prove } from '../prove/texts.js';
-import { catalog as report } from '../report/texts.js';
-import { catalog as ttl } from '../ttl/texts.js';
-import { catalog as watch } from '../watch/texts.js';
-import { catalog as common } from './common.js';
+import { catalog as check } from '../check/texts.ts';
+import { catalog as doctor } from '../doctor/texts.ts';
+import { catalog as explain } from '../explain/texts.ts';
+import { catalog as init } from '../init/texts.ts';
+import { catalog as initTest } from '../init-test/texts.ts';
+import { catalog as prove } from '../prove/texts.ts';
+import { catalog as report } from '../report/texts.ts';
+import { catalog as ttl } from '../ttl/texts.ts';
+import { catalog as watch } from '../watch/texts.ts';
+import { catalog as common } from './common.ts';
 
 /** In the order in which the help lists the commands. */
 const commands = { init, check, explain, report };

@@ -1,17 +1,17 @@
 /** `lockproof ttl`: advises a TTL from recorded hold times. */
 import { createReadStream, existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { advise, type AdviceStats, type TtlAdvice } from '../../advice.js';
-import { deadlineOf } from '../../deadline.js';
-import { defineCommand, EXIT, Problem, type Call } from '../command.js';
-import { singleLine } from '../terminal.js';
-import type { Texts } from '../texts/index.js';
-import { writeOutput } from '../write-files.js';
-import { extendBars } from './bars.js';
-import { drawBars, type Mark } from './draw.js';
-import { LogReader } from './read-log.js';
-import type { LockRecord } from './record.js';
-import { toSvg, type Panel } from './svg.js';
+import { advise, type AdviceStats, type TtlAdvice } from '../../advice.ts';
+import { deadlineOf } from '../../deadline.ts';
+import { defineCommand, EXIT, Problem, type Call } from '../command.ts';
+import { singleLine } from '../terminal.ts';
+import type { Texts } from '../texts/index.ts';
+import { writeOutput } from '../write-files.ts';
+import { extendBars } from './bars.ts';
+import { drawBars, type Mark } from './draw.ts';
+import { LogReader } from './read-log.ts';
+import type { LockRecord } from './record.ts';
+import { toSvg, type Panel } from './svg.ts';
 
 /** The JSON output has all patterns. */
 const MAX_SHOWN = 8;

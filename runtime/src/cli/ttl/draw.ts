@@ -1,5 +1,5 @@
 /** A histogram of holds for the terminal. */
-import type { Bar } from './bars.js';
+import type { Bar } from './bars.ts';
 
 /** A labelled duration on the scale, such as the P99. */
 export interface Mark {

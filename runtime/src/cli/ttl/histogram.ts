@@ -1,4 +1,4 @@
-import type { Distribution } from '../../metrics.js';
+import type { Distribution } from '../../metrics.ts';
 
 /** Counts occurrences by value, so that repeated values take no extra memory. */
 export class Histogram {

@@ -1,7 +1,7 @@
 /** Reads a lock event, as the runtime publishes it or as an application logs it. */
-import type { LossCause } from '../../errors.js';
-import { toKeyPattern } from '../redis/key-pattern.js';
-import type { LockRecord, Records } from './record.js';
+import type { LossCause } from '../../errors.ts';
+import { toKeyPattern } from '../redis/key-pattern.ts';
+import type { LockRecord, Records } from './record.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

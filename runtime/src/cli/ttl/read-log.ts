@@ -1,9 +1,9 @@
 /** Splits a recording into lines and pretty-printed JSON documents, and counts the lines that hold no measurement. */
-import { tryOrNull } from '../errors.js';
-import { isAmount, readEvent } from './read-event.js';
-import { readMetric } from './read-metric.js';
-import { readWatched } from './read-watched.js';
-import { Records } from './record.js';
+import { tryOrNull } from '../errors.ts';
+import { isAmount, readEvent } from './read-event.ts';
+import { readMetric } from './read-metric.ts';
+import { readWatched } from './read-watched.ts';
+import { Records } from './record.ts';
 
 export class LogReader {
   readonly records = new Records();

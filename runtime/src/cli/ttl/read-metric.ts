@@ -1,7 +1,7 @@
 /** A line of Prometheus text: a bucket of a histogram. https://prometheus.io/docs/instrumenting/exposition_formats/ */
-import { toKeyPattern } from '../redis/key-pattern.js';
-import { isAmount } from './read-event.js';
-import type { Records } from './record.js';
+import { toKeyPattern } from '../redis/key-pattern.ts';
+import { isAmount } from './read-event.ts';
+import type { Records } from './record.ts';
 
 const BUCKET = /^([a-zA-Z_:][\w:]*)_bucket\{(.*)\}\s+(\S+)/;
 const LABEL = /(\w+)="((?:\\.|[^"\\])*)"/g;

@@ -1,6 +1,6 @@
 /** Reads the output of `lockproof watch --json`. */
-import { isAmount, isObject } from './read-event.js';
-import type { Records } from './record.js';
+import { isAmount, isObject } from './read-event.ts';
+import type { Records } from './record.ts';
 
 /** Returns false if the value has another shape. */
 export function readWatched(value: unknown, records: Records): boolean {

@@ -1,8 +1,8 @@
 /** The recorded measurements, by key pattern. */
-import type { AdviceStats } from '../../advice.js';
-import type { LossCause } from '../../errors.js';
-import { toBars, trimBars, type Bar } from './bars.js';
-import { Histogram } from './histogram.js';
+import type { AdviceStats } from '../../advice.ts';
+import type { LossCause } from '../../errors.ts';
+import { toBars, trimBars, type Bar } from './bars.ts';
+import { Histogram } from './histogram.ts';
 
 export class LockRecord {
   readonly roundTrips = new Histogram();

@@ -1,7 +1,7 @@
 /** Renders histograms as SVG, one panel per key pattern. */
-import { singleLine } from '../terminal.js';
-import type { Bar } from './bars.js';
-import { findBarIndex, formatDuration, type Mark } from './draw.js';
+import { singleLine } from '../terminal.ts';
+import type { Bar } from './bars.ts';
+import { findBarIndex, formatDuration, type Mark } from './draw.ts';
 
 export interface Panel {
   readonly title: string;

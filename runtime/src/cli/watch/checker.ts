@@ -5,11 +5,11 @@
  * it becomes an accident when the holder's own release finds the lock gone, or if the sender was refused and such locks are
  * otherwise released by their holders.
  */
-import type { StaleClaim } from '../../testing/ownership.js';
-import type { Hold } from './finding.js';
-import type { SuspectDelete, WatchedKey } from './key.js';
-import type { Reporter } from './reporter.js';
-import type { Origin, Step } from './steps.js';
+import type { StaleClaim } from '../../testing/ownership.ts';
+import type { Hold } from './finding.ts';
+import type { SuspectDelete, WatchedKey } from './key.ts';
+import type { Reporter } from './reporter.ts';
+import type { Origin, Step } from './steps.ts';
 
 /** An EXPIRE that has not followed its SETNX by then is missing. */
 const EXPIRE_DEADLINE_MS = 5_000;

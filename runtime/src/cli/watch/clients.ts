@@ -1,5 +1,5 @@
 /** Maps connection addresses to the names that clients give themselves. */
-import { BoundedMap } from '../../testing/bounded-map.js';
+import { BoundedMap } from '../../testing/bounded-map.ts';
 
 export const MAX_CONNECTIONS = 50_000;
 

@@ -1,18 +1,18 @@
 /** `lockproof watch`: finds lock accidents in a running system, whatever its language. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineCommand, EXIT, Problem, type Output } from '../command.js';
-import { tryOrNull } from '../errors.js';
-import { getDefaultUrl, readAddress } from '../redis/address.js';
-import { Deployment } from '../redis/deployment.js';
-import { compileGlob } from '../redis/key-pattern.js';
-import { ReplyError } from '../redis/resp.js';
-import type { Texts } from '../texts/index.js';
-import { writeOutput } from '../write-files.js';
-import type { Finding } from './finding.js';
-import { Findings } from './findings.js';
-import { toHtml } from './html.js';
-import { printFinding, printSummary, toJson, type WatchResult } from './print.js';
-import { Watch } from './stream.js';
+import { defineCommand, EXIT, Problem, type Output } from '../command.ts';
+import { tryOrNull } from '../errors.ts';
+import { getDefaultUrl, readAddress } from '../redis/address.ts';
+import { Deployment } from '../redis/deployment.ts';
+import { compileGlob } from '../redis/key-pattern.ts';
+import { ReplyError } from '../redis/resp.ts';
+import type { Texts } from '../texts/index.ts';
+import { writeOutput } from '../write-files.ts';
+import type { Finding } from './finding.ts';
+import { Findings } from './findings.ts';
+import { toHtml } from './html.ts';
+import { printFinding, printSummary, toJson, type WatchResult } from './print.ts';
+import { Watch } from './stream.ts';
 
 const MAX_SECONDS = 24 * 3_600;
 

@@ -1,5 +1,5 @@
 /** The records that `watch` keeps and reports. */
-import type { StaleClaim } from '../../testing/ownership.js';
+import type { StaleClaim } from '../../testing/ownership.ts';
 
 /** One attempt to acquire a lock, and its lease if it succeeded. */
 export interface Hold {

@@ -1,7 +1,7 @@
 /** Counts all findings and keeps a bounded number of them, by fault and key pattern. */
-import { toKeyPattern } from '../redis/key-pattern.js';
-import type { Fault, Finding } from './finding.js';
-import { KeyGroups } from './key-groups.js';
+import { toKeyPattern } from '../redis/key-pattern.ts';
+import type { Fault, Finding } from './finding.ts';
+import { KeyGroups } from './key-groups.ts';
 
 const MAX_EXAMPLES = 3;
 /** Beyond these limits, only the examples of a group are added to the JSON output. */

@@ -1,10 +1,10 @@
 /** The result of a watch as one self-contained page. It is meant to be shared, so it shows key patterns, and no key. */
-import { toSharedPattern } from '../redis/key-pattern.js';
-import type { Texts } from '../texts/index.js';
-import { extendBars, toBars } from '../ttl/bars.js';
-import { escapeMarkup, toSvg } from '../ttl/svg.js';
-import type { FindingGroup } from './findings.js';
-import type { Measured } from './measures.js';
+import { toSharedPattern } from '../redis/key-pattern.ts';
+import type { Texts } from '../texts/index.ts';
+import { extendBars, toBars } from '../ttl/bars.ts';
+import { escapeMarkup, toSvg } from '../ttl/svg.ts';
+import type { FindingGroup } from './findings.ts';
+import type { Measured } from './measures.ts';
 import {
   describeFinding,
   drawFinding,
@@ -13,7 +13,7 @@ import {
   MAX_PATTERNS_SHOWN,
   summarize,
   type WatchResult,
-} from './print.js';
+} from './print.ts';
 
 const STYLE = `
 :root { color-scheme: light dark; --red: #b3261e; --yellow: #8a6100; --green: #1a7f37; --paper: #fff }

@@ -1,5 +1,5 @@
 /** Keeps one value per key pattern, in bounded memory. A position with many different words, such as user names, becomes `*`. */
-import { splitPattern } from '../redis/key-pattern.js';
+import { splitPattern } from '../redis/key-pattern.ts';
 
 const MAX_PATTERNS = 1_000;
 const MAX_VARIANTS = 20;

@@ -1,9 +1,9 @@
 /** The ownership of one key as inferred from MONITOR, which shows no replies: expiry and refusals are computed from the TTL. */
-import { BoundedMap } from '../../testing/bounded-map.js';
-import { Ownership, type StaleClaim } from '../../testing/ownership.js';
-import { toKeyPattern } from '../redis/key-pattern.js';
-import type { Hold } from './finding.js';
-import type { Origin } from './steps.js';
+import { BoundedMap } from '../../testing/bounded-map.ts';
+import { Ownership, type StaleClaim } from '../../testing/ownership.ts';
+import { toKeyPattern } from '../redis/key-pattern.ts';
+import type { Hold } from './finding.ts';
+import type { Origin } from './steps.ts';
 
 /** On a busy server, a MONITOR timestamp can differ this much from the time that decided an expiry. */
 const CLOCK_TOLERANCE_MS = 50;

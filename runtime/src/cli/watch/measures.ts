@@ -1,8 +1,8 @@
 /** Statistics per key pattern: the reported times, and the counts behind the heuristics that set a finding's confidence. */
-import type { Distribution } from '../../metrics.js';
-import { Histogram } from '../ttl/histogram.js';
-import type { Hold } from './finding.js';
-import { KeyGroups } from './key-groups.js';
+import type { Distribution } from '../../metrics.ts';
+import { Histogram } from '../ttl/histogram.ts';
+import type { Hold } from './finding.ts';
+import { KeyGroups } from './key-groups.ts';
 
 /** An entry of `locks` in the JSON output, which `lockproof ttl` reads. */
 export interface Measured {

@@ -3,7 +3,7 @@
  * form and can exceed the maximum length of a string, so lines are never buffered.
  */
 import { isUtf8 } from 'node:buffer';
-import { ReplyError, type Reply, type ReplyParser } from '../redis/resp.js';
+import { ReplyError, type Reply, type ReplyParser } from '../redis/resp.ts';
 
 export interface MonitoredCommand {
   /** By the server's clock. */

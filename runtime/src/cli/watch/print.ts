@@ -1,15 +1,15 @@
 /** The result of a watch, for the terminal and as JSON. */
-import { formatCommand } from '../invocation.js';
-import type { Distribution } from '../../metrics.js';
-import { drawTimeline } from '../../testing/draw.js';
-import type { Output } from '../command.js';
-import { singleLine, wrapped } from '../terminal.js';
-import type { Texts } from '../texts/index.js';
-import { formatDuration } from '../ttl/draw.js';
-import type { Finding } from './finding.js';
-import type { Findings } from './findings.js';
-import type { Measured, Measures } from './measures.js';
-import { toTimeline } from './race.js';
+import { formatCommand } from '../invocation.ts';
+import type { Distribution } from '../../metrics.ts';
+import { drawTimeline } from '../../testing/draw.ts';
+import type { Output } from '../command.ts';
+import { singleLine, wrapped } from '../terminal.ts';
+import type { Texts } from '../texts/index.ts';
+import { formatDuration } from '../ttl/draw.ts';
+import type { Finding } from './finding.ts';
+import type { Findings } from './findings.ts';
+import type { Measured, Measures } from './measures.ts';
+import { toTimeline } from './race.ts';
 
 /** The JSON output has all patterns. */
 export const MAX_PATTERNS_SHOWN = 20;

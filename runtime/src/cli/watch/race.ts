@@ -1,7 +1,7 @@
 /** A deleted lock as a timeline, so that it is drawn as `prove` draws it: A deletes the lock of B. */
-import type { ObservedStep, TimelineReport } from '../../testing/run.js';
-import type { Step } from '../../testing/timelines.js';
-import type { Finding } from './finding.js';
+import type { ObservedStep, TimelineReport } from '../../testing/run.ts';
+import type { Step } from '../../testing/timelines.ts';
+import type { Finding } from './finding.ts';
 
 /** Returns null unless the finding is a race between two requests. */
 export function toTimeline({ fault, key, atMs, hold, stale }: Finding): TimelineReport | null {

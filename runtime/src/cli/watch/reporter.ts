@@ -2,13 +2,13 @@
  * Turns incidents into findings. Statistics over a key pattern set the confidence, but never discard an observed accident: if
  * the key may be no lock at all, the accident is counted as undecided.
  */
-import type { StaleClaim } from '../../testing/ownership.js';
-import { Clients } from './clients.js';
-import type { Fault, Finding, Hold } from './finding.js';
-import { KeyGroups } from './key-groups.js';
-import type { WatchedKey } from './key.js';
-import { Measures, type PatternStats } from './measures.js';
-import type { Origin } from './steps.js';
+import type { StaleClaim } from '../../testing/ownership.ts';
+import { Clients } from './clients.ts';
+import type { Fault, Finding, Hold } from './finding.ts';
+import { KeyGroups } from './key-groups.ts';
+import type { WatchedKey } from './key.ts';
+import { Measures, type PatternStats } from './measures.ts';
+import type { Origin } from './steps.ts';
 
 export interface Incident {
   readonly fault: Fault;

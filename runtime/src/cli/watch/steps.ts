@@ -1,9 +1,9 @@
 /** Attributes key operations to their client and enclosing script or transaction. MONITOR lists a script before its commands. */
-import { isCommandId } from '../../scripts/replies.js';
-import { BoundedMap } from '../../testing/bounded-map.js';
-import { decodeCommand, decodeScriptCall, type Operation } from '../../testing/operations.js';
-import { MAX_CONNECTIONS, type Clients } from './clients.js';
-import type { MonitoredCommand } from './monitor-parser.js';
+import { isCommandId } from '../../scripts/replies.ts';
+import { BoundedMap } from '../../testing/bounded-map.ts';
+import { decodeCommand, decodeScriptCall, type Operation } from '../../testing/operations.ts';
+import { MAX_CONNECTIONS, type Clients } from './clients.ts';
+import type { MonitoredCommand } from './monitor-parser.ts';
 
 export interface Origin {
   /** The address of the connection. */

@@ -1,12 +1,12 @@
 /** Runs MONITOR on every primary of a deployment, and detects when commands may have been missed. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../redis/address.js';
-import { RedisConnection } from '../redis/connection.js';
-import { Deployment, isReplica, readServerInfo, type Primary } from '../redis/deployment.js';
-import type { Finding } from './finding.js';
-import { MonitorParser } from './monitor-parser.js';
-import { Reporter } from './reporter.js';
-import { Tracker } from './tracker.js';
+import type { Address } from '../redis/address.ts';
+import { RedisConnection } from '../redis/connection.ts';
+import { Deployment, isReplica, readServerInfo, type Primary } from '../redis/deployment.ts';
+import type { Finding } from './finding.ts';
+import { MonitorParser } from './monitor-parser.ts';
+import { Reporter } from './reporter.ts';
+import { Tracker } from './tracker.ts';
 
 const HEALTH_CHECK_MS = 2_000;
 /** The server buffers unread MONITOR output in memory, so the watch stops when it lags this far. */

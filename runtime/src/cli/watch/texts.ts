@@ -1,9 +1,9 @@
 /** The messages of `lockproof watch`. */
 import { message } from 'eslint-plugin-lockproof/text';
-import { singleLine } from '../terminal.js';
-import { formatDuration } from '../ttl/draw.js';
-import type { Finding } from './finding.js';
-import type { Measured } from './measures.js';
+import { singleLine } from '../terminal.ts';
+import { formatDuration } from '../ttl/draw.ts';
+import type { Finding } from './finding.ts';
+import type { Measured } from './measures.ts';
 
 const age = ({ atMs, hold }: Finding): string => formatDuration(Math.round(atMs - hold.takenAtMs));
 const delay = ({ atMs, hold }: Finding): string => formatDuration(Math.round(atMs - hold.untilMs));

@@ -1,13 +1,13 @@
 /** Replays one server's commands on a model of its lock keys, and passes each delete and renewal to the checker. */
-import { RESERVED_INFIX } from '../../companion.js';
-import { BoundedMap } from '../../testing/bounded-map.js';
-import type { Operation } from '../../testing/operations.js';
-import { Checker } from './checker.js';
-import type { Hold } from './finding.js';
-import { setTtl, WatchedKey } from './key.js';
-import type { MonitoredCommand } from './monitor-parser.js';
-import type { Reporter } from './reporter.js';
-import { StepDecoder, toKeyId, type Step } from './steps.js';
+import { RESERVED_INFIX } from '../../companion.ts';
+import { BoundedMap } from '../../testing/bounded-map.ts';
+import type { Operation } from '../../testing/operations.ts';
+import { Checker } from './checker.ts';
+import type { Hold } from './finding.ts';
+import { setTtl, WatchedKey } from './key.ts';
+import type { MonitoredCommand } from './monitor-parser.ts';
+import type { Reporter } from './reporter.ts';
+import { StepDecoder, toKeyId, type Step } from './steps.ts';
 
 const MAX_KEYS = 100_000;
 const MAX_RECENT_MISSES = 10_000;

@@ -1,10 +1,10 @@
 /** An in-memory Redis for locks, for tests that should neither wait nor start a server. */
-import { checkKey, checkTtl, toRedisString } from '../../arguments.js';
-import { ADAPTER, type ClientAdapter } from '../../clients/adapter.js';
-import { systemClock, type Clock } from '../../clock.js';
-import { emulateScript } from './scripts.js';
-import { Store } from './store.js';
-import { VirtualClock } from './virtual-clock.js';
+import { checkKey, checkTtl, toRedisString } from '../../arguments.ts';
+import { ADAPTER, type ClientAdapter } from '../../clients/adapter.ts';
+import { systemClock, type Clock } from '../../clock.ts';
+import { emulateScript } from './scripts.ts';
+import { Store } from './store.ts';
+import { VirtualClock } from './virtual-clock.ts';
 
 export interface InMemoryRedisOptions {
   /**

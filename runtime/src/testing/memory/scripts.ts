@@ -1,8 +1,8 @@
 /** In-memory equivalents of the Lua scripts. The contract test checks both against the same expectations. */
-import { RESERVATION_MS } from '../../scripts/protocol.js';
-import type { Script, ScriptName } from '../../scripts/template.js';
-import { TOKEN_MARK } from '../../token.js';
-import type { Store } from './store.js';
+import { RESERVATION_MS } from '../../scripts/protocol.ts';
+import type { Script, ScriptName } from '../../scripts/template.ts';
+import { TOKEN_MARK } from '../../token.ts';
+import type { Store } from './store.ts';
 
 interface Request {
   store: Store;

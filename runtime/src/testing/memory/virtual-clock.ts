@@ -1,7 +1,7 @@
 /** A clock that tests advance manually. */
 import { setImmediate as turn } from 'node:timers/promises';
-import { checkMs } from '../../arguments.js';
-import type { Clock, Timer } from '../../clock.js';
+import { checkMs } from '../../arguments.ts';
+import type { Clock, Timer } from '../../clock.ts';
 
 interface Due {
   atMs: number;

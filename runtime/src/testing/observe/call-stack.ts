@@ -1,5 +1,5 @@
 /** The user's part of the call stack from which a command was sent. */
-import type { Method } from './intercept.js';
+import type { Method } from './intercept.ts';
 
 /** Deep enough for the handler of a request, below helpers and frameworks. */
 const MAX_FRAMES = 30;

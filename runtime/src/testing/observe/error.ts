@@ -1,4 +1,4 @@
-import type { Exchange, Violation } from './observed-key.js';
+import type { Exchange, Violation } from './observed-key.ts';
 
 interface CallSite {
   readonly trace: { readonly place: string; readonly lines: readonly string[] };

@@ -1,13 +1,13 @@
 /** Observes a client's commands and reports those that change another request's lock. */
 import { isUtf8 } from 'node:buffer';
 import { performance } from 'node:perf_hooks';
-import { BoundedMap } from '../bounded-map.js';
-import { decodeCommand, decodeScriptCall, type Operation } from '../operations.js';
-import { createError, type ForeignLockError } from './error.js';
-import { hasMethod, Patches, type Batch } from './intercept.js';
-import { interceptIoredis } from './ioredis.js';
-import { interceptNodeRedis } from './node-redis.js';
-import { ObservedKey } from './observed-key.js';
+import { BoundedMap } from '../bounded-map.ts';
+import { decodeCommand, decodeScriptCall, type Operation } from '../operations.ts';
+import { createError, type ForeignLockError } from './error.ts';
+import { hasMethod, Patches, type Batch } from './intercept.ts';
+import { interceptIoredis } from './ioredis.ts';
+import { interceptNodeRedis } from './node-redis.ts';
+import { ObservedKey } from './observed-key.ts';
 
 export interface ObserveOptions {
   /** Throws an uncaught exception, which fails the running test in every test runner. */

@@ -1,5 +1,5 @@
 /** What the client adapters of `observe` have in common. */
-import type { CallStack } from './call-stack.js';
+import type { CallStack } from './call-stack.ts';
 
 export type Method = (this: unknown, ...args: unknown[]) => unknown;
 

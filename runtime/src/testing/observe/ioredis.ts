@@ -1,7 +1,7 @@
 /** Intercepts ioredis and iovalkey. Every command passes through `sendCommand`, including those of pipelines and MULTI. */
 import type { Socket } from 'node:net';
-import { CallStack } from './call-stack.js';
-import { formatServer, isPromise, Patches, type BatchListener, type Endpoint } from './intercept.js';
+import { CallStack } from './call-stack.ts';
+import { formatServer, isPromise, Patches, type BatchListener, type Endpoint } from './intercept.ts';
 
 interface Command {
   readonly name: string;

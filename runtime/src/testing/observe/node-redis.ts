@@ -1,5 +1,5 @@
 /** Intercepts node-redis 4 to 6. Pools, Clusters and Sentinels are intercepted on the connections that they delegate to. */
-import { CallStack } from './call-stack.js';
+import { CallStack } from './call-stack.ts';
 import {
   formatServer,
   hasMethod,
@@ -9,7 +9,7 @@ import {
   type Endpoint,
   type Method,
   type Patches,
-} from './intercept.js';
+} from './intercept.ts';
 
 interface Client {
   /** From version 5 on, users hold an object that inherits from the real client. */

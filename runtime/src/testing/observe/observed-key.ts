@@ -2,9 +2,9 @@
  * Applies replies to the ownership of one key. Replies on different connections can be read in another order than Redis sent
  * them, so a command counts as earlier than another client's only if its reply was read before the other was sent.
  */
-import type { Operation } from '../operations.js';
-import { Ownership, type StaleClaim } from '../ownership.js';
-import type { CallStack } from './call-stack.js';
+import type { Operation } from '../operations.ts';
+import { Ownership, type StaleClaim } from '../ownership.ts';
+import type { CallStack } from './call-stack.ts';
 
 /** A completed command. Times are from `performance.now()`. */
 export interface Exchange {

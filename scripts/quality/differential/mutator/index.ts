@@ -1,9 +1,9 @@
 /** Makes mutants of a program, each with one blind edit. */
 import { ParseError } from 'eslint-plugin-lockproof/project';
-import type { Files } from '../seeds.js';
-import { applyEdit, Source, type Edit } from '../source.js';
-import { collectVocabulary, JAVASCRIPT_OPERATORS } from './javascript.js';
-import { LUA_OPERATORS } from './lua.js';
+import type { Files } from '../seeds.ts';
+import { applyEdit, Source, type Edit } from '../source.ts';
+import { collectVocabulary, JAVASCRIPT_OPERATORS } from './javascript.ts';
+import { LUA_OPERATORS } from './lua.ts';
 
 export interface Mutant {
   /** The edit in one line: `main.js, remove keyword: 7:3 «await» → «»`. */

@@ -2,8 +2,8 @@
 import type { Scope } from '@typescript-eslint/scope-manager';
 import { AST_NODE_TYPES as Type } from '@typescript-eslint/utils';
 import { ancestorsOf, childrenOf, contains, isFunction, type Node } from 'lockproof-engine/syntax';
-import { insertAt, listNodes, replace, type Edit, type Source } from '../source.js';
-import { removeItems, replaceByEach, swapNeighbours } from './lists.js';
+import { insertAt, listNodes, replace, type Edit, type Source } from '../source.ts';
+import { removeItems, replaceByEach, swapNeighbours } from './lists.ts';
 
 /** What an edit may take from any file of the program. */
 export interface Vocabulary {

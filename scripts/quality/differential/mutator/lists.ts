@@ -1,5 +1,5 @@
 /** Edits of a list in any language: of arguments, elements, properties or statements. */
-import { replace, type Edit, type Source, type Span } from '../source.js';
+import { replace, type Edit, type Source, type Span } from '../source.ts';
 
 /** Removes each run of `length` items, with its commas. */
 export const removeItems = (items: readonly Span[], length: number): Edit[] =>

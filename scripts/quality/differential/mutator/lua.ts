@@ -2,9 +2,9 @@
 import { AST_NODE_TYPES } from '@typescript-eslint/utils';
 import type { Node } from 'lockproof-engine/syntax';
 import luaparse from 'luaparse';
-import { applyEdit, type Edit, type Source, type Span } from '../source.js';
-import type { Operator } from './javascript.js';
-import { removeItems, replaceByEach, swapNeighbours } from './lists.js';
+import { applyEdit, type Edit, type Source, type Span } from '../source.ts';
+import type { Operator } from './javascript.ts';
+import { removeItems, replaceByEach, swapNeighbours } from './lists.ts';
 
 type LuaNode = luaparse.Node & Span;
 

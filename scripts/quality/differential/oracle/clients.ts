@@ -4,7 +4,7 @@
  */
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
-import type { Command } from './store.js';
+import type { Command } from './store.ts';
 
 export type Send = (command: Command) => Promise<unknown>;
 

@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
-import { withClients, type Files, type Lifetime } from '../seeds.js';
-import { SCRIPTS, type Obligation } from './scenarios.js';
-import { Stage } from './stage.js';
-import { Store } from './store.js';
+import { withClients, type Files, type Lifetime } from '../seeds.ts';
+import { SCRIPTS, type Obligation } from './scenarios.ts';
+import { Stage } from './stage.ts';
+import { Store } from './store.ts';
 
 export interface Behaviour {
   /**

@@ -5,8 +5,8 @@ import { AST_NODE_TYPES } from '@typescript-eslint/utils';
 import { buildSync, transformSync } from 'esbuild';
 import { parse } from 'eslint-plugin-lockproof/project';
 import { isFunction, isLoop, type Node } from 'lockproof-engine/syntax';
-import type { Files } from '../seeds.js';
-import { applyEdit, insertAt, listNodes } from '../source.js';
+import type { Files } from '../seeds.ts';
+import { applyEdit, insertAt, listNodes } from '../source.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,7 @@
 /** What the oracle does with a program of each lifetime. It judges only by the keys in Redis and by the calls of the work. */
 import type { ObligationRow } from 'eslint-plugin-lockproof/project';
-import type { Lifetime } from '../seeds.js';
-import type { Process, Request, Stage } from './stage.js';
+import type { Lifetime } from '../seeds.ts';
+import type { Process, Request, Stage } from './stage.ts';
 
 export type Obligation = ObligationRow['name'];
 

@@ -5,10 +5,10 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTick } from 'node:timers/promises';
-import type { Files } from '../seeds.js';
-import { createClientPackages, type Send } from './clients.js';
-import { loadProgram, type Environment, type Exports } from './loader.js';
-import type { Store } from './store.js';
+import type { Files } from '../seeds.ts';
+import { createClientPackages, type Send } from './clients.ts';
+import { loadProgram, type Environment, type Exports } from './loader.ts';
+import type { Store } from './store.ts';
 
 /** An endless recursion reaches this before it overflows the stack. */
 const MAX_STEPS = 3_000;

@@ -7,9 +7,9 @@ import type { Redis } from 'ioredis';
 import * as lockproof from 'lockproof';
 import { LOST_CHANNEL } from 'lockproof/events';
 import { vi } from 'vitest';
-import { requireOwnProcess } from '../../../support/own-process.js';
-import type { Files, Fixed, FixOptions } from '../fix-project.js';
-import { toCommonJs, type Traits } from './programs.js';
+import { requireOwnProcess } from '../../../support/own-process.ts';
+import type { Files, Fixed, FixOptions } from '../fix-project.ts';
+import { toCommonJs, type Traits } from './programs.ts';
 
 interface Reader {
   get: (key: string) => Promise<string | null>;

@@ -1,7 +1,7 @@
 /** Combines layouts, values, releases, renewals, other uses of the key, clients and module systems into small projects. */
 import * as fc from 'fast-check';
-import { manifest, type Files } from '../fix-project.js';
-import { LAYOUTS, type Parts } from './layouts.js';
+import { manifest, type Files } from '../fix-project.ts';
+import { LAYOUTS, type Parts } from './layouts.ts';
 
 const CLIENTS = {
   ioredis: {

@@ -2,7 +2,7 @@
  * Reads a golden case: a header of `name: value` lines and `#` comments, the project's files below `-- path --` lines,
  * and the expected result from the first `== section ==` line on. CONTRIBUTING.md describes the header.
  */
-import type { Files, FixOptions } from '../fix-project.js';
+import type { Files, FixOptions } from '../fix-project.ts';
 
 const OUTCOMES = ['fixed', 'partly fixed', 'unchanged', 'no finding'] as const;
 export type Outcome = (typeof OUTCOMES)[number];

@@ -1,3 +1,3 @@
-import { testGoldenCases } from './test-cases.js';
+import { testGoldenCases } from './test-cases.ts';
 
 testGoldenCases(4);

@@ -2,15 +2,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { draw } from '../../../../scripts/quality/draw.js';
-import { isInShare } from '../../../support/share.js';
-import { fixProject, isScript, type Fixed } from '../fix-project.js';
-import { expectRightAdvice } from './advice.js';
-import { readCase, type Outcome } from './case-file.js';
-import { printResult, printVerdict } from './print-result.js';
-import { listUnreadable } from './readable.js';
-import { renameLocals } from './rename-locals.js';
-import { listNewTypeErrors, type Versions } from './type-errors.js';
+import { draw } from '../../../../scripts/quality/draw.ts';
+import { isInShare } from '../../../support/share.ts';
+import { fixProject, isScript, type Fixed } from '../fix-project.ts';
+import { expectRightAdvice } from './advice.ts';
+import { readCase, type Outcome } from './case-file.ts';
+import { printResult, printVerdict } from './print-result.ts';
+import { listUnreadable } from './readable.ts';
+import { renameLocals } from './rename-locals.ts';
+import { listNewTypeErrors, type Versions } from './type-errors.ts';
 
 const FOLDER = join(import.meta.dirname, '../../fixtures/fixes');
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import type { Files } from '../fix-project.js';
+import type { Files } from '../fix-project.ts';
 
 export type Versions = Readonly<Record<'before' | 'after', Files>>;
 

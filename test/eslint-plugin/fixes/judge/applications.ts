@@ -1,12 +1,12 @@
 /** Combines one trap with the layouts, values, releases, clients and wrappers that the fixer supports. */
 import { transformSync } from 'esbuild';
 import * as fc from 'fast-check';
-import { manifest, type Files } from '../fix-project.js';
-import { LAYOUTS, type Parts } from '../generator/layouts.js';
-import { indent } from '../generator/programs.js';
-import { LEADER_TRAPS, writeLeader } from './leaders.js';
-import { CLIENTS, FORMS, usualMethods, writeClient, writeStore, type Form } from './store.js';
-import { TRAPS, type Changes, type Trap } from './traps.js';
+import { manifest, type Files } from '../fix-project.ts';
+import { LAYOUTS, type Parts } from '../generator/layouts.ts';
+import { indent } from '../generator/programs.ts';
+import { LEADER_TRAPS, writeLeader } from './leaders.ts';
+import { CLIENTS, FORMS, usualMethods, writeClient, writeStore, type Form } from './store.ts';
+import { TRAPS, type Changes, type Trap } from './traps.ts';
 
 /** A leading `=` gives the value a variable. */
 const VALUES = { literal: "'1'", id: 'id', clock: '=String(Date.now())', uuid: '=randomUUID()' };

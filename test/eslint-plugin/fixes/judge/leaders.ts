@@ -1,6 +1,6 @@
 /** Leaders, which take or renew their lock on each tick of a timer, and the state in which they remember it. */
-import type { Commands, Traits } from './applications.js';
-import type { Context, Trap } from './traps.js';
+import type { Commands, Traits } from './applications.ts';
+import type { Context, Trap } from './traps.ts';
 
 /** In each text, `SELF.` goes before a field or a variable. */
 interface Leader {

@@ -3,8 +3,8 @@
  * same. The fixed program may warn that it has lost its lock, and `EXCUSES` lists the other differences that are allowed.
  */
 import type { Redis } from 'ioredis';
-import type { Files } from '../fix-project.js';
-import { Sandbox, toModules, type Modules } from './sandbox.js';
+import type { Files } from '../fix-project.ts';
+import { Sandbox, toModules, type Modules } from './sandbox.ts';
 
 export interface Server {
   readonly url: string;

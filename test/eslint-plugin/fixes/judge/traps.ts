@@ -2,9 +2,9 @@
  * Traits under which the usual fix of a lock breaks the program. Each has several spellings. A fixer may decline such a lock, call its
  * fix unsafe, or get it right.
  */
-import type { Layout, Parts } from '../generator/layouts.js';
-import type { Traits } from './applications.js';
-import type { Dialect, Method, Store, usualMethods } from './store.js';
+import type { Layout, Parts } from '../generator/layouts.ts';
+import type { Traits } from './applications.ts';
+import type { Dialect, Method, Store, usualMethods } from './store.ts';
 
 export interface Context {
   readonly dialect: Dialect;

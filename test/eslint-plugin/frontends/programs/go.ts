@@ -1,4 +1,4 @@
-import type { Program } from './program.js';
+import type { Program } from './program.ts';
 
 export const goJob = (body: string, rest = '', imports = ''): string => `package main
 

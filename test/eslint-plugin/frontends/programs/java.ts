@@ -1,4 +1,4 @@
-import type { Program } from './program.js';
+import type { Program } from './program.ts';
 
 export const javaJob = (body: string, members = ''): string => `import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.SetParams;

@@ -1,4 +1,4 @@
-import type { Program } from './program.js';
+import type { Program } from './program.ts';
 
 export const pythonJob = (body: string, before = ''): string => `import redis
 ${before}

@@ -1,11 +1,11 @@
 /** Recognises calls that a program starts side by side, and the loop that it starts only once. */
-import { callStack } from '../../../explore/call-stack.js';
-import type { Activation } from '../../../interpreter/scope.js';
-import type { Command } from '../../../models/redis/server.js';
-import { ancestorsOf, contains, someOwnNode, type Node } from '../../../syntax.js';
-import { sitesDeeperThan } from '../../closed-functions.js';
-import { isStartedSideBySide } from './references.js';
-import { isOpenLoop } from './schedulers.js';
+import { callStack } from '../../../explore/call-stack.ts';
+import type { Activation } from '../../../interpreter/scope.ts';
+import type { Command } from '../../../models/redis/server.ts';
+import { ancestorsOf, contains, someOwnNode, type Node } from '../../../syntax.ts';
+import { sitesDeeperThan } from '../../closed-functions.ts';
+import { isStartedSideBySide } from './references.ts';
+import { isOpenLoop } from './schedulers.ts';
 
 /** True if the program itself starts several of the calls that lead to this acquire at a time. */
 export const runsInPool = (acquire: Command): boolean =>

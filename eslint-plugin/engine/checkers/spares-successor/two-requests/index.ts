@@ -2,17 +2,17 @@
  * Runs request B through the program, in the same heap as A, for each caller of a lock. Reports a token that both store or that they keep in
  * one place. Every other lock leaves with a basis: the run, or the assumption that stands in for it.
  */
-import { isAcquiredElsewhere } from '../../../classify/acquired-elsewhere.js';
-import { callStack } from '../../../explore/call-stack.js';
-import { localSite } from '../../../explore/sites.js';
-import type { Trace } from '../../../explore/trace.js';
-import type { KeyOnPath } from '../../../lock/key-on-path.js';
-import type { Node } from '../../../syntax.js';
-import { entryFunctionOf, findOwnRuns } from '../../closed-functions.js';
-import type { KeyContext } from '../../context.js';
-import { runTwoRequests, type OverlapResult } from './outcome.js';
-import { findRepeatedCall } from './repeated-call.js';
-import { judge, judgeHalf, releaseOf } from './verdict.js';
+import { isAcquiredElsewhere } from '../../../classify/acquired-elsewhere.ts';
+import { callStack } from '../../../explore/call-stack.ts';
+import { localSite } from '../../../explore/sites.ts';
+import type { Trace } from '../../../explore/trace.ts';
+import type { KeyOnPath } from '../../../lock/key-on-path.ts';
+import type { Node } from '../../../syntax.ts';
+import { entryFunctionOf, findOwnRuns } from '../../closed-functions.ts';
+import type { KeyContext } from '../../context.ts';
+import { runTwoRequests, type OverlapResult } from './outcome.ts';
+import { findRepeatedCall } from './repeated-call.ts';
+import { judge, judgeHalf, releaseOf } from './verdict.ts';
 
 export function checkTwoRequests(paths: readonly KeyContext[]): void {
   paths.filter(({ keyState }) => isAcquiredElsewhere(keyState)).forEach(judgeHalf);

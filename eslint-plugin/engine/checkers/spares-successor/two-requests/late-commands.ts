@@ -1,11 +1,11 @@
 /** What a request sends for a key in a run of two, and which token A presents once B holds it. */
-import { callStack, isSharedTask, runsAtExit } from '../../../explore/call-stack.js';
-import { comparesToken } from '../../../explore/commands.js';
-import { readsValue } from '../../../explore/control-dependence.js';
-import type { Trace } from '../../../explore/trace.js';
-import type { Value } from '../../../interpreter/values.js';
-import { symbolicKeyOf } from '../../../models/redis/keys.js';
-import type { Command, KeyState } from '../../../models/redis/server.js';
+import { callStack, isSharedTask, runsAtExit } from '../../../explore/call-stack.ts';
+import { comparesToken } from '../../../explore/commands.ts';
+import { readsValue } from '../../../explore/control-dependence.ts';
+import type { Trace } from '../../../explore/trace.ts';
+import type { Value } from '../../../interpreter/values.ts';
+import { symbolicKeyOf } from '../../../models/redis/keys.ts';
+import type { Command, KeyState } from '../../../models/redis/server.ts';
 
 export const commandsOf = (request: 'A' | 'B', { symbolicKey }: KeyState, { commands }: Trace): Command[] =>
   commands.filter(

@@ -1,17 +1,17 @@
 /** Tells from a class's declaration whether one instance serves all requests, or each request gets its own. */
-import { bindingsIn } from '../../../explore/prescan/module-bindings.js';
-import { decoratorsOf } from '../../../interpreter/class-layout.js';
-import { identifiersIn } from '../../../interpreter/facts.js';
-import { propertyIn, type Class, type Value } from '../../../interpreter/values.js';
-import type { Caveat } from '../../../knowledge/basis.js';
+import { bindingsIn } from '../../../explore/prescan/module-bindings.ts';
+import { decoratorsOf } from '../../../interpreter/class-layout.ts';
+import { identifiersIn } from '../../../interpreter/facts.ts';
+import { propertyIn, type Class, type Value } from '../../../interpreter/values.ts';
+import type { Caveat } from '../../../knowledge/basis.ts';
 import {
   isPerRequestBase,
   isPerRequestPackage,
   isRequestScopeName,
   isSingletonDecorator,
   isTransientScopeName,
-} from '../../../knowledge/concurrency.js';
-import { lastName, unwrapExpression, type Node } from '../../../syntax.js';
+} from '../../../knowledge/concurrency.ts';
+import { lastName, unwrapExpression, type Node } from '../../../syntax.ts';
 
 export function classOf(instance: Value): Class | null {
   const owner =

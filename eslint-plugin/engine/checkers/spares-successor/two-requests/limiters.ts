@@ -1,14 +1,14 @@
 /** Finds an in-process mutex or queue in front of an acquire. Its code is not run, so the run lets both requests through. */
-import { callStack } from '../../../explore/call-stack.js';
-import type { Trace } from '../../../explore/trace.js';
-import { identifiersIn } from '../../../interpreter/facts.js';
-import type { TraceEvent } from '../../../interpreter/run.js';
-import type { Activation } from '../../../interpreter/scope.js';
-import { derivesFrom, type Unknown, type Value } from '../../../interpreter/values.js';
-import type { Caveat } from '../../../knowledge/basis.js';
-import { isMutexName, isQueueName, LIMIT_OPTIONS, LIMITERS } from '../../../knowledge/concurrency.js';
-import { optionOf } from '../../../models/libraries/lease.js';
-import type { Command } from '../../../models/redis/server.js';
+import { callStack } from '../../../explore/call-stack.ts';
+import type { Trace } from '../../../explore/trace.ts';
+import { identifiersIn } from '../../../interpreter/facts.ts';
+import type { TraceEvent } from '../../../interpreter/run.ts';
+import type { Activation } from '../../../interpreter/scope.ts';
+import { derivesFrom, type Unknown, type Value } from '../../../interpreter/values.ts';
+import type { Caveat } from '../../../knowledge/basis.ts';
+import { isMutexName, isQueueName, LIMIT_OPTIONS, LIMITERS } from '../../../knowledge/concurrency.ts';
+import { optionOf } from '../../../models/libraries/lease.ts';
+import type { Command } from '../../../models/redis/server.ts';
 
 /** @param call the call that request B repeats */
 export function findLimiter(acquire: Command, call: Activation, { events }: Trace): Caveat | null {

@@ -1,16 +1,16 @@
 /** Runs two overlapping requests for a lock, and reads from the trace whether their tokens stay apart. */
-import { initialValue } from '../../../explore/commands.js';
-import { keyOfRequest } from '../../../explore/overlap.js';
-import type { Overlap } from '../../../explore/plan.js';
-import type { Trace } from '../../../explore/trace.js';
-import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../../interpreter/values.js';
-import type { KeyOnPath } from '../../../lock/key-on-path.js';
-import { inputsOf } from '../../../lock/stored-value.js';
-import { hasEffect } from '../../../lock/uses.js';
-import { causes, type Command, type KeyState } from '../../../models/redis/server.js';
-import { isResultDiscarded, type Node } from '../../../syntax.js';
-import { commandsOf, presentsToken } from './late-commands.js';
-import { comparesSharedPart, findDoubtfulCheck, scriptIgnoresOwnPart } from './partial-checks.js';
+import { initialValue } from '../../../explore/commands.ts';
+import { keyOfRequest } from '../../../explore/overlap.ts';
+import type { Overlap } from '../../../explore/plan.ts';
+import type { Trace } from '../../../explore/trace.ts';
+import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../../interpreter/values.ts';
+import type { KeyOnPath } from '../../../lock/key-on-path.ts';
+import { inputsOf } from '../../../lock/stored-value.ts';
+import { hasEffect } from '../../../lock/uses.ts';
+import { causes, type Command, type KeyState } from '../../../models/redis/server.ts';
+import { isResultDiscarded, type Node } from '../../../syntax.ts';
+import { commandsOf, presentsToken } from './late-commands.ts';
+import { comparesSharedPart, findDoubtfulCheck, scriptIgnoresOwnPart } from './partial-checks.ts';
 
 export type OverlapResult =
   | { readonly kind: 'noOverlap'; readonly trace: Trace }

@@ -2,12 +2,12 @@
  * The run makes two requests overlap by force. The rules here decide whether the program can do that by itself. An assumption or a
  * gap from one of them withholds the report, so each names the code that it is meant for.
  */
-import { enclosingHandler, entryCallOf, entryOf } from '../../../explore/call-stack.js';
-import { isListItem, isParameter, somePart, type Value } from '../../../interpreter/values.js';
-import type { Caveat } from '../../../knowledge/basis.js';
-import { isIterationName, isStartupHook, isStartupName } from '../../../knowledge/concurrency.js';
-import { inputsOf } from '../../../lock/stored-value.js';
-import type { Command } from '../../../models/redis/server.js';
+import { enclosingHandler, entryCallOf, entryOf } from '../../../explore/call-stack.ts';
+import { isListItem, isParameter, somePart, type Value } from '../../../interpreter/values.ts';
+import type { Caveat } from '../../../knowledge/basis.ts';
+import { isIterationName, isStartupHook, isStartupName } from '../../../knowledge/concurrency.ts';
+import { inputsOf } from '../../../lock/stored-value.ts';
+import type { Command } from '../../../models/redis/server.ts';
 import {
   ancestorsOf,
   boundNames,
@@ -17,16 +17,16 @@ import {
   isResultDiscarded,
   lastName,
   type Node,
-} from '../../../syntax.js';
-import type { KeyContext } from '../../context.js';
-import { isSweep } from '../../protection/inconsequential-loss.js';
-import { isMainLoop, runsInPool } from './concurrency.js';
-import { classOf, findRequestScope, hasModuleInstance, hasSingletonDecorator } from './lifetimes.js';
-import { findLimiter } from './limiters.js';
-import type { Overlapping } from './outcome.js';
-import { isOnlyCalledDirectly } from './references.js';
-import { mayBeRegistered, type RepeatedCall } from './repeated-call.js';
-import { findSharedPlace, type SharedPlace } from './shared-place.js';
+} from '../../../syntax.ts';
+import type { KeyContext } from '../../context.ts';
+import { isSweep } from '../../protection/inconsequential-loss.ts';
+import { isMainLoop, runsInPool } from './concurrency.ts';
+import { classOf, findRequestScope, hasModuleInstance, hasSingletonDecorator } from './lifetimes.ts';
+import { findLimiter } from './limiters.ts';
+import type { Overlapping } from './outcome.ts';
+import { isOnlyCalledDirectly } from './references.ts';
+import { mayBeRegistered, type RepeatedCall } from './repeated-call.ts';
+import { findSharedPlace, type SharedPlace } from './shared-place.ts';
 
 /** A run in which B has repeated A's call, and the two have met in a token or its slot. */
 interface ForcedOverlap extends RepeatedCall {

@@ -1,13 +1,13 @@
 /** Finds an owner check that looks at only a part of the value, so that B's key passes although the two values differ. */
-import { initialValue } from '../../../explore/commands.js';
-import { readsValue } from '../../../explore/control-dependence.js';
-import type { Trace } from '../../../explore/trace.js';
-import { derivesFrom, leavesOf, type Value } from '../../../interpreter/values.js';
-import { damageToCompetitor } from '../../../lock/competitor.js';
-import { replayExpiry, type KeyOnPath } from '../../../lock/key-on-path.js';
-import { dependsOnInput } from '../../../models/redis/keys.js';
-import type { Command, KeyState } from '../../../models/redis/server.js';
-import { commandsOf, presentsToken } from './late-commands.js';
+import { initialValue } from '../../../explore/commands.ts';
+import { readsValue } from '../../../explore/control-dependence.ts';
+import type { Trace } from '../../../explore/trace.ts';
+import { derivesFrom, leavesOf, type Value } from '../../../interpreter/values.ts';
+import { damageToCompetitor } from '../../../lock/competitor.ts';
+import { replayExpiry, type KeyOnPath } from '../../../lock/key-on-path.ts';
+import { dependsOnInput } from '../../../models/redis/keys.ts';
+import type { Command, KeyState } from '../../../models/redis/server.ts';
+import { commandsOf, presentsToken } from './late-commands.ts';
 
 /** True if A deletes B's key after comparing only a part that both stored, such as the owner in `{ owner, at }`. */
 export function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): boolean {

@@ -1,8 +1,8 @@
 /** How a file starts its own functions. */
-import { groupBy } from '../../../groups.js';
-import { isIterationName } from '../../../knowledge/concurrency.js';
-import { promiseUseOf } from '../../../lock/promise-use.js';
-import { defineScan } from '../../../scans.js';
+import { groupBy } from '../../../groups.ts';
+import { isIterationName } from '../../../knowledge/concurrency.ts';
+import { promiseUseOf } from '../../../lock/promise-use.ts';
+import { defineScan } from '../../../scans.ts';
 import {
   ancestorsInFunction,
   ancestorsOf,
@@ -15,7 +15,7 @@ import {
   type FunctionNode,
   type Node,
   type Program,
-} from '../../../syntax.js';
+} from '../../../syntax.ts';
 
 /** For each name, where it occurs. */
 const findNames = defineScan('uses of names', (root: Node) =>

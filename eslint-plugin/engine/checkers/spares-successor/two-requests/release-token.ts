@@ -1,14 +1,14 @@
 /** Checks that a release offers the token of its own acquire. The run assumes that a comparison with an unknown value holds for A only. */
-import { entryOf } from '../../../explore/call-stack.js';
-import { comparesToken, initialValue } from '../../../explore/commands.js';
-import { derivesFrom, isMadeIn, leavesOf, type Value } from '../../../interpreter/values.js';
-import { isOfHolder } from '../../../lock/key-on-path.js';
-import { containsFreshRandom, listRandomParts, listVariableParts } from '../../../lock/stored-value.js';
-import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
-import { dependsOnInput } from '../../../models/redis/keys.js';
-import type { Command } from '../../../models/redis/server.js';
-import type { KeyContext } from '../../context.js';
-import { isCutFromParts } from '../../../lock/token-sources.js';
+import { entryOf } from '../../../explore/call-stack.ts';
+import { comparesToken, initialValue } from '../../../explore/commands.ts';
+import { derivesFrom, isMadeIn, leavesOf, type Value } from '../../../interpreter/values.ts';
+import { isOfHolder } from '../../../lock/key-on-path.ts';
+import { containsFreshRandom, listRandomParts, listVariableParts } from '../../../lock/stored-value.ts';
+import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.ts';
+import { dependsOnInput } from '../../../models/redis/keys.ts';
+import type { Command } from '../../../models/redis/server.ts';
+import type { KeyContext } from '../../context.ts';
+import { isCutFromParts } from '../../../lock/token-sources.ts';
 
 /** True if the release gets neither the part of the value that identifies this acquisition, nor a token from its own caller. */
 export function comparesUntracedValue(lock: KeyContext, release: Command): boolean {

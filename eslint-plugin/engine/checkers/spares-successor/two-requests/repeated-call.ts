@@ -1,21 +1,21 @@
 /** Chooses the call that request B repeats. */
-import { callStack } from '../../../explore/call-stack.js';
-import type { Overlap } from '../../../explore/plan.js';
-import { stepIndexOf } from '../../../explore/trace-queries.js';
-import { ERROR_NAME } from '../../../interpreter/external-calls.js';
-import type { Activation } from '../../../interpreter/scope.js';
-import type { Value } from '../../../interpreter/values.js';
+import { callStack } from '../../../explore/call-stack.ts';
+import type { Overlap } from '../../../explore/plan.ts';
+import { stepIndexOf } from '../../../explore/trace-queries.ts';
+import { ERROR_NAME } from '../../../interpreter/external-calls.ts';
+import type { Activation } from '../../../interpreter/scope.ts';
+import type { Value } from '../../../interpreter/values.ts';
 import {
   isAmbiguousRegistration,
   isIterationName,
   isOneShotName,
   isRegistrationName,
-} from '../../../knowledge/concurrency.js';
-import { isDetached } from '../../../lock/promise-use.js';
-import { isSpeltFrom } from '../../../lock/stored-value.js';
-import type { Command } from '../../../models/redis/server.js';
-import { boundNames, functionName, isFunction, lastName, unwrapExpression } from '../../../syntax.js';
-import type { KeyContext } from '../../context.js';
+} from '../../../knowledge/concurrency.ts';
+import { isDetached } from '../../../lock/promise-use.ts';
+import { isSpeltFrom } from '../../../lock/stored-value.ts';
+import type { Command } from '../../../models/redis/server.ts';
+import { boundNames, functionName, isFunction, lastName, unwrapExpression } from '../../../syntax.ts';
+import type { KeyContext } from '../../context.ts';
 
 export interface RepeatedCall {
   readonly repeats: Overlap['repeats'];

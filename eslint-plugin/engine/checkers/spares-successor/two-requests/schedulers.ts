@@ -2,10 +2,10 @@
  * Finds out whether a function's calls follow one another, because all of them come from one scheduler: an endless loop that awaits
  * each call, or a function that sets its own timer once the call has ended.
  */
-import type { Host } from '../../../explore/trace.js';
-import { hasDecorators } from '../../../interpreter/class-layout.js';
-import { isIterationName, isRegistrationName } from '../../../knowledge/concurrency.js';
-import { isDetached, promiseUseOf } from '../../../lock/promise-use.js';
+import type { Host } from '../../../explore/trace.ts';
+import { hasDecorators } from '../../../interpreter/class-layout.ts';
+import { isIterationName, isRegistrationName } from '../../../knowledge/concurrency.ts';
+import { isDetached, promiseUseOf } from '../../../lock/promise-use.ts';
 import {
   ancestorsInFunction,
   ancestorsOf,
@@ -17,8 +17,8 @@ import {
   someOwnNode,
   type FunctionNode,
   type Node,
-} from '../../../syntax.js';
-import { isStartedSideBySide } from './references.js';
+} from '../../../syntax.ts';
+import { isStartedSideBySide } from './references.ts';
 
 type ReferencesTo = NonNullable<Host['referencesTo']>;
 

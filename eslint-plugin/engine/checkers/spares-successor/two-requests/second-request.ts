@@ -2,13 +2,13 @@
  * Runs request B at a chosen moment of A's path, so that the race of a finding shows what B really does. A is paused there, and B
  * makes the call that led A to its acquire, with the same arguments.
  */
-import { callStack } from '../../../explore/call-stack.js';
-import { shareKey } from '../../../explore/commands.js';
-import { execute } from '../../../explore/execute.js';
-import type { Arrival, Overlap } from '../../../explore/plan.js';
-import type { Trace } from '../../../explore/trace.js';
-import type { Command, KeyState } from '../../../models/redis/server.js';
-import { findRepeatedCall } from './repeated-call.js';
+import { callStack } from '../../../explore/call-stack.ts';
+import { shareKey } from '../../../explore/commands.ts';
+import { execute } from '../../../explore/execute.ts';
+import type { Arrival, Overlap } from '../../../explore/plan.ts';
+import type { Trace } from '../../../explore/trace.ts';
+import type { Command, KeyState } from '../../../models/redis/server.ts';
+import { findRepeatedCall } from './repeated-call.ts';
 
 /**
  * B's attempt to acquire, and its later commands on that key until A goes on. Empty if B does not get that far.

@@ -1,13 +1,13 @@
 /** Finds where two overlapping requests met. An object for each request keeps them apart only if they met in that object. */
-import { initialValue } from '../../../explore/commands.js';
-import type { Run } from '../../../interpreter/run.js';
-import type { Activation, Scope } from '../../../interpreter/scope.js';
-import type { Write } from '../../../interpreter/second-request.js';
-import { derivesFrom, type Value } from '../../../interpreter/values.js';
-import { listVariableParts } from '../../../lock/stored-value.js';
-import { contains } from '../../../syntax.js';
-import { isSingletonService } from './lifetimes.js';
-import type { Overlapping } from './outcome.js';
+import { initialValue } from '../../../explore/commands.ts';
+import type { Run } from '../../../interpreter/run.ts';
+import type { Activation, Scope } from '../../../interpreter/scope.ts';
+import type { Write } from '../../../interpreter/second-request.ts';
+import { derivesFrom, type Value } from '../../../interpreter/values.ts';
+import { listVariableParts } from '../../../lock/stored-value.ts';
+import { contains } from '../../../syntax.ts';
+import { isSingletonService } from './lifetimes.ts';
+import type { Overlapping } from './outcome.ts';
 
 /** With `either`, the run does not show which of the two places was read. */
 export type SharedPlace = 'module' | 'object' | 'either';

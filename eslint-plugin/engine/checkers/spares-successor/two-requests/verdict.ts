@@ -1,33 +1,33 @@
 /** Judges the token of one lock on one path: a finding, or the run, assumption or gap that its verdict rests on. */
-import { fileWithPattern } from '../../../classify/acquired-elsewhere.js';
-import { callStack } from '../../../explore/call-stack.js';
-import { comparesToken, initialValue } from '../../../explore/commands.js';
-import { withLockBudget } from '../../../explore/path.js';
-import { localSite } from '../../../explore/sites.js';
-import { assignmentsTo } from '../../../interpreter/facts.js';
-import type { Activation } from '../../../interpreter/scope.js';
-import { hasFresh, isApproximate, isCallResult, isMadeIn, leavesOf } from '../../../interpreter/values.js';
-import type { Caveat } from '../../../knowledge/basis.js';
-import { leavesTokenToProgram } from '../../../knowledge/libraries.js';
-import { isOfHolder, type KeyOnPath } from '../../../lock/key-on-path.js';
-import { commandsWith, triesToRelease } from '../../../lock/uses.js';
-import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
-import type { Command, KeyState } from '../../../models/redis/server.js';
-import type { FunctionNode, Node } from '../../../syntax.js';
-import type { KeyContext } from '../../context.js';
-import { listFailurePaths } from '../release-after-failure.js';
-import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../../../lock/token-sources.js';
-import { findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
-import { runTwoRequests, type OverlapResult } from './outcome.js';
-import { findReasonNotToOverlap } from './overlap-rules.js';
+import { fileWithPattern } from '../../../classify/acquired-elsewhere.ts';
+import { callStack } from '../../../explore/call-stack.ts';
+import { comparesToken, initialValue } from '../../../explore/commands.ts';
+import { withLockBudget } from '../../../explore/path.ts';
+import { localSite } from '../../../explore/sites.ts';
+import { assignmentsTo } from '../../../interpreter/facts.ts';
+import type { Activation } from '../../../interpreter/scope.ts';
+import { hasFresh, isApproximate, isCallResult, isMadeIn, leavesOf } from '../../../interpreter/values.ts';
+import type { Caveat } from '../../../knowledge/basis.ts';
+import { leavesTokenToProgram } from '../../../knowledge/libraries.ts';
+import { isOfHolder, type KeyOnPath } from '../../../lock/key-on-path.ts';
+import { commandsWith, triesToRelease } from '../../../lock/uses.ts';
+import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.ts';
+import type { Command, KeyState } from '../../../models/redis/server.ts';
+import type { FunctionNode, Node } from '../../../syntax.ts';
+import type { KeyContext } from '../../context.ts';
+import { listFailurePaths } from '../release-after-failure.ts';
+import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../../../lock/token-sources.ts';
+import { findTokenExemption, isInputOfWork, reportToken } from '../unique-token.ts';
+import { runTwoRequests, type OverlapResult } from './outcome.ts';
+import { findReasonNotToOverlap } from './overlap-rules.ts';
 import {
   comparesKeptValue,
   comparesUntracedValue,
   isKeptInSharedSlot,
   keepsTokenToItself,
-} from './release-token.js';
-import { findRepeatedCall, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
-import { isCalledInTurn } from './schedulers.js';
+} from './release-token.ts';
+import { findRepeatedCall, mayBeRegistered, type RepeatedCall } from './repeated-call.ts';
+import { isCalledInTurn } from './schedulers.ts';
 
 const STEPS_PER_LOCK = 30_000;
 

@@ -1,8 +1,8 @@
 /** Helpers for defining Lua library functions. */
-import { constant, type Primitive } from '../../../interpreter/values.js';
-import { raise } from '../errors.js';
-import { isAscii } from '../operators.js';
-import { asNumber, asString, derived, isNil, table, type Lua, type Routine, type Table } from '../values.js';
+import { constant, type Primitive } from '../../../interpreter/values.ts';
+import { raise } from '../errors.ts';
+import { isAscii } from '../operators.ts';
+import { asNumber, asString, derived, isNil, table, type Lua, type Routine, type Table } from '../values.ts';
 
 export const routine = (id: string, call: Routine['call']): Routine => ({ kind: 'routine', id, call });
 

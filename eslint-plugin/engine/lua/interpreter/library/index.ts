@@ -1,7 +1,7 @@
 /** The globals of a Redis script. */
-import { bool, constant, type Value } from '../../../interpreter/values.js';
-import { callValue } from '../calls.js';
-import { LuaError } from '../errors.js';
+import { bool, constant, type Value } from '../../../interpreter/values.ts';
+import { callValue } from '../calls.ts';
+import { LuaError } from '../errors.ts';
 import {
   asNumber,
   asString,
@@ -16,12 +16,12 @@ import {
   write,
   type Lua,
   type Routine,
-} from '../values.js';
-import { library, pure, routine } from './define.js';
-import { CJSON, CMSGPACK } from './json.js';
-import { caught, REDIS } from './redis.js';
-import { STRING } from './strings.js';
-import { TABLE, WALKS } from './tables.js';
+} from '../values.ts';
+import { library, pure, routine } from './define.ts';
+import { CJSON, CMSGPACK } from './json.ts';
+import { caught, REDIS } from './redis.ts';
+import { STRING } from './strings.ts';
+import { TABLE, WALKS } from './tables.ts';
 
 const BASIC: Readonly<Record<string, Routine['call']>> = {
   ...WALKS,

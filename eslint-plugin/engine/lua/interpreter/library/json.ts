@@ -6,10 +6,10 @@ import {
   plainObject,
   unknown,
   type Value,
-} from '../../../interpreter/values.js';
-import { raise } from '../errors.js';
-import { asNumber, at, derived, isNil, read, sequence, formatNumber, table, type Lua } from '../values.js';
-import { library } from './define.js';
+} from '../../../interpreter/values.ts';
+import { raise } from '../errors.ts';
+import { asNumber, at, derived, isNil, read, sequence, formatNumber, table, type Lua } from '../values.ts';
+import { library } from './define.ts';
 
 /** `cjson.null`: it counts as true. */
 export const JSON_NULL = table('cjson.null', [], true);

@@ -1,5 +1,5 @@
 /** Lua's patterns as regular expressions. */
-import { compileRegExp } from '../../../interpreter/built-in/regexp.js';
+import { compileRegExp } from '../../../interpreter/built-in/regexp.ts';
 
 const CLASSES: Readonly<Record<string, string>> = {
   a: 'A-Za-z',

@@ -1,11 +1,11 @@
 /** The `redis` table, and the conversion of replies to and from Lua. */
-import { Thrown } from '../../../interpreter/flow.js';
-import { constant, isNullish, NULL, propertyIn, unknown, type Value } from '../../../interpreter/values.js';
-import { commandSpec } from '../../../knowledge/commands.js';
-import { rangeOf, type Call } from '../../ast.js';
-import { raiseReplyError } from '../../reply-error.js';
-import { LuaError, raise } from '../errors.js';
-import type { Site } from '../script.js';
+import { Thrown } from '../../../interpreter/flow.ts';
+import { constant, isNullish, NULL, propertyIn, unknown, type Value } from '../../../interpreter/values.ts';
+import { commandSpec } from '../../../knowledge/commands.ts';
+import { rangeOf, type Call } from '../../ast.ts';
+import { raiseReplyError } from '../../reply-error.ts';
+import { LuaError, raise } from '../errors.ts';
+import type { Site } from '../script.ts';
 import {
   asString,
   at,
@@ -18,9 +18,9 @@ import {
   table,
   type Lua,
   type Routine,
-} from '../values.js';
-import { library } from './define.js';
-import { JSON_NULL } from './json.js';
+} from '../values.ts';
+import { library } from './define.ts';
+import { JSON_NULL } from './json.ts';
 
 const status = (text: Lua): Lua => table(`status:${text.id}`, [[constant('ok'), text]]);
 const failure = (text: Lua): Lua => table(`error:${text.id}`, [[constant('err'), text]]);

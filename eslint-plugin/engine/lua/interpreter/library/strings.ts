@@ -1,11 +1,11 @@
 /** The table `string`. */
-import { concat, constant, type Primitive, type Value } from '../../../interpreter/values.js';
-import { callValue } from '../calls.js';
-import { raise } from '../errors.js';
-import type { Site } from '../script.js';
-import { asNumber, asString, at, derived, isLua, isNil, read, formatNumber, type Lua } from '../values.js';
-import { library, pure, routine } from './define.js';
-import { patternToRegExp } from './patterns.js';
+import { concat, constant, type Primitive, type Value } from '../../../interpreter/values.ts';
+import { callValue } from '../calls.ts';
+import { raise } from '../errors.ts';
+import type { Site } from '../script.ts';
+import { asNumber, asString, at, derived, isLua, isNil, read, formatNumber, type Lua } from '../values.ts';
+import { library, pure, routine } from './define.ts';
+import { patternToRegExp } from './patterns.ts';
 
 /** Positions count from 1, and from the end where they are negative. */
 const slice = (from: string, start: number, end = -1): string => {

@@ -1,10 +1,10 @@
 /** The table `table`, and the functions that walk over tables. */
-import { ITEMS_OF_MANY } from '../../../interpreter/iteration.js';
-import { concat, constant, unknown, type Value } from '../../../interpreter/values.js';
-import { callValue } from '../calls.js';
-import { raise } from '../errors.js';
-import { binary } from '../operators.js';
-import type { Site } from '../script.js';
+import { ITEMS_OF_MANY } from '../../../interpreter/iteration.ts';
+import { concat, constant, unknown, type Value } from '../../../interpreter/values.ts';
+import { callValue } from '../calls.ts';
+import { raise } from '../errors.ts';
+import { binary } from '../operators.ts';
+import type { Site } from '../script.ts';
 import {
   asNumber,
   asString,
@@ -18,8 +18,8 @@ import {
   type Lua,
   type Routine,
   type Table,
-} from '../values.js';
-import { library, routine } from './define.js';
+} from '../values.ts';
+import { library, routine } from './define.ts';
 
 /** Replaces a table's sequence. */
 function rewrite(of: Table, items: readonly Lua[]): void {

@@ -6,24 +6,24 @@
  *     });                                                   });
  */
 import { isFunction } from 'lockproof-engine/syntax';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { conditionsAround, isEquality, otherOperand, widenTest } from '../../../semantic/flow/reply-uses.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { nodesOfType, textOf } from '../../../semantic/sources.js';
-import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
-import { chainedCall } from '../../../semantic/syntax/functions.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { isReassigned, readsOfName, variablesIn } from '../../../semantic/syntax/variables.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import { tag, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { matchCommand } from '../command/match/command.js';
-import { hasTextValue } from '../command/stored-value.js';
-import { existingRef } from '../command/token-ref.js';
-import { callRuntime } from '../command/write/atomic-call.js';
-import { replace, replaceRange } from '../text/edits.js';
-import { listCaveats } from '../token/caveats.js';
-import { TokenPlan } from '../token/plan.js';
-import type { Check } from './checked-value.js';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { conditionsAround, isEquality, otherOperand, widenTest } from '../../../semantic/flow/reply-uses.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { calleeName, functionOf } from '../../../semantic/syntax/ast.ts';
+import { chainedCall } from '../../../semantic/syntax/functions.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { isReassigned, readsOfName, variablesIn } from '../../../semantic/syntax/variables.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import { tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { matchCommand } from '../command/match/command.ts';
+import { hasTextValue } from '../command/stored-value.ts';
+import { existingRef } from '../command/token-ref.ts';
+import { callRuntime } from '../command/write/atomic-call.ts';
+import { replace, replaceRange } from '../text/edits.ts';
+import { listCaveats } from '../token/caveats.ts';
+import { TokenPlan } from '../token/plan.ts';
+import type { Check } from './checked-value.ts';
 
 /** Null unless the callback starts with the comparison, and then returns the DEL. @throws {Obstacle} */
 export function mergeChainedCheck({ use, read, uses, acquires }: Check): Draft | null {

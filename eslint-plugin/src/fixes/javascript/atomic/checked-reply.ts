@@ -1,8 +1,8 @@
 /** Finds where the reply of a check's GET arrives: in a variable, in the parameter of a callback, or in a list of replies. */
 import { dialectOf } from 'lockproof-engine/clients';
 import { contains, isFunction, isLoop } from 'lockproof-engine/syntax';
-import { listPathIn } from '../ordering/work.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { listPathIn } from '../ordering/work.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
 import {
   calledOn,
   calleeName,
@@ -11,12 +11,12 @@ import {
   rootOf,
   unwrap,
   wrapped,
-} from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { execOf, replyNode } from '../../../semantic/redis/commands.js';
-import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
-import { asParameter, chainedCall } from '../../../semantic/syntax/functions.js';
-import { isPure } from '../../../semantic/effects/purity.js';
+} from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { execOf, replyNode } from '../../../semantic/redis/commands.ts';
+import { isEmptyValue } from '../../../semantic/resolution/definitions.ts';
+import { asParameter, chainedCall } from '../../../semantic/syntax/functions.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
 import {
   conditionsAround,
   conditionsOf,
@@ -27,24 +27,24 @@ import {
   readsOfReply,
   widenTest,
   withEmptyFallback,
-} from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/syntax/statements.js';
-import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
-import { resolve, soleValueOf } from '../../../semantic/resolution/values.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, nodesIn, textOf } from '../../../semantic/sources.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { hasType, mayHaveType } from '../../../semantic/types/infer.ts';
+import { resolve, soleValueOf } from '../../../semantic/resolution/values.ts';
 import {
   asConstant,
   bindingOf,
   readsOf,
   variableNamed,
   writesOf,
-} from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { decline, tag } from '../../plan/draft.js';
-import { channelOfClient } from '../command/channel.js';
-import { stringRef, type TokenRef } from '../command/token-ref.js';
-import { insertBefore, replaceRange, withParentheses } from '../text/edits.js';
-import type { TokenPlan } from '../token/plan.js';
+} from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { decline, tag } from '../../plan/draft.ts';
+import { channelOfClient } from '../command/channel.ts';
+import { stringRef, type TokenRef } from '../command/token-ref.ts';
+import { insertBefore, replaceRange, withParentheses } from '../text/edits.ts';
+import type { TokenPlan } from '../token/plan.ts';
 
 /** The parameter that gets the reply: the second of a Node-style callback, or the first of a `then`. */
 function findReplyParameter({ call, command, wrappers }: JavaScriptUse): Node | undefined {

@@ -5,10 +5,10 @@ import {
   liftOperand,
   restoresString,
   returnsRawValue,
-} from '../../../project/description/uses/generic-wrappers.js';
-import type { Site } from '../../../project/description/sites/index.js';
-import { handlesLoss } from '../../../project/description/uses/check-branches.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+} from '../../../project/description/uses/generic-wrappers.ts';
+import type { Site } from '../../../project/description/sites/index.ts';
+import { handlesLoss } from '../../../project/description/uses/check-branches.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
 import {
   calledOn,
   calleeName,
@@ -17,12 +17,12 @@ import {
   isWriteTarget,
   rootOf,
   wrapped,
-} from '../../../semantic/syntax/ast.js';
-import { argumentOfJson } from '../../../semantic/effects/built-ins.js';
-import { callbackOf } from '../../../semantic/redis/commands.js';
-import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, chainedCall, invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { isPure } from '../../../semantic/effects/purity.js';
+} from '../../../semantic/syntax/ast.ts';
+import { argumentOfJson } from '../../../semantic/effects/built-ins.ts';
+import { callbackOf } from '../../../semantic/redis/commands.ts';
+import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.ts';
+import { activationOf, chainedCall, invocationOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
 import {
   isEquality,
   otherOperand,
@@ -30,20 +30,20 @@ import {
   testsOf,
   testsPresence,
   widenTest,
-} from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { evaluateString } from '../../../semantic/strings/evaluate.js';
-import { logCallAround } from '../../../semantic/flow/trace.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
-import { channelOf, channelOfClient } from '../command/channel.js';
-import { mayConvertText, repliesWithText } from '../command/custom-client.js';
-import { listOtherTargets } from '../wrapper/implementations.js';
-import { asStored, hasTextValue, isRecord, quoteOwner } from '../command/stored-value.js';
-import { existingRef, stringRef, type TokenRef } from '../command/token-ref.js';
-import type { TokenPlan } from '../token/plan.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, nodesIn, textOf } from '../../../semantic/sources.ts';
+import { evaluateString } from '../../../semantic/strings/evaluate.ts';
+import { logCallAround } from '../../../semantic/flow/trace.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { decline } from '../../plan/draft.ts';
+import { channelOf, channelOfClient } from '../command/channel.ts';
+import { mayConvertText, repliesWithText } from '../command/custom-client.ts';
+import { listOtherTargets } from '../wrapper/implementations.ts';
+import { asStored, hasTextValue, isRecord, quoteOwner } from '../command/stored-value.ts';
+import { existingRef, stringRef, type TokenRef } from '../command/token-ref.ts';
+import type { TokenPlan } from '../token/plan.ts';
 import {
   findReplyList,
   isSameAt,
@@ -51,8 +51,8 @@ import {
   listReads,
   listTestedItems,
   nameValueRead,
-} from './checked-reply.js';
-import { readFirst } from './read-first.js';
+} from './checked-reply.ts';
+import { readFirst } from './read-first.ts';
 
 export interface Check {
   /** The release or renewal. */

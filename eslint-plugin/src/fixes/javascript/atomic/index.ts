@@ -10,26 +10,26 @@
 import { shareKey, type Finding } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../../locks/index.js';
-import type { Site } from '../../../project/description/sites/index.js';
-import { searchSites } from '../../../project/description/sites/origins.js';
-import { liftKey, haveOneKeyValue } from '../../../project/description/uses/generic-wrappers.js';
+import type { FileLock } from '../../../locks/index.ts';
+import type { Site } from '../../../project/description/sites/index.ts';
+import { searchSites } from '../../../project/description/sites/origins.ts';
+import { liftKey, haveOneKeyValue } from '../../../project/description/uses/generic-wrappers.ts';
 import {
   findOwnUses,
   findTracedUses,
   findUses,
   type JavaScriptUse,
-} from '../../../project/description/uses/index.js';
-import { isParsedAsJson } from '../../../project/description/uses/roles.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { activationOf, isErrorHandled } from '../../../semantic/syntax/functions.js';
-import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
-import { nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/syntax/statements.js';
-import { mayHaveType } from '../../../semantic/types/infer.js';
-import { isOneKey } from '../../../semantic/strings/evaluate.js';
-import type { CallExpression, Node } from '../../../support/types.js';
+} from '../../../project/description/uses/index.ts';
+import { isParsedAsJson } from '../../../project/description/uses/roles.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { activationOf, isErrorHandled } from '../../../semantic/syntax/functions.ts';
+import { readsOfReply } from '../../../semantic/flow/reply-uses.ts';
+import { nodesOfType, spanOf, textOf } from '../../../semantic/sources.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { mayHaveType } from '../../../semantic/types/infer.ts';
+import { isOneKey } from '../../../semantic/strings/evaluate.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
 import {
   catchObstacle,
   decline,
@@ -39,16 +39,16 @@ import {
   type Candidate,
   type Draft,
   type DraftEdit,
-} from '../../plan/draft.js';
-import { makeAtomic } from '../command/make-atomic.js';
-import { isReachedIfRefused } from '../command/match/held.js';
-import { findConcurrentUpdate, listWritesBetween } from '../../../project/description/uses/value-updates.js';
-import { recordLossInGuard } from '../command/write/check.js';
-import { writeLossWarning } from '../command/write/loss.js';
-import { listCaveats } from '../token/caveats.js';
-import { TokenPlan } from '../token/plan.js';
-import { mergeChainedCheck } from './chained-check.js';
-import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.js';
+} from '../../plan/draft.ts';
+import { makeAtomic } from '../command/make-atomic.ts';
+import { isReachedIfRefused } from '../command/match/held.ts';
+import { findConcurrentUpdate, listWritesBetween } from '../../../project/description/uses/value-updates.ts';
+import { recordLossInGuard } from '../command/write/check.ts';
+import { writeLossWarning } from '../command/write/loss.ts';
+import { listCaveats } from '../token/caveats.ts';
+import { TokenPlan } from '../token/plan.ts';
+import { mergeChainedCheck } from './chained-check.ts';
+import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.ts';
 
 /** Null unless the reported call sends a release or renewal behind this GET. */
 export function findCheck(

@@ -8,24 +8,24 @@
  */
 import { dialectOf } from 'lockproof-engine/clients';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
-import { isErrorHandled } from '../../../semantic/syntax/functions.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { isPresenceAt } from '../../../semantic/flow/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/syntax/statements.js';
-import { soleValueOf } from '../../../semantic/resolution/values.js';
-import { isReassigned, variableNamed, variablesIn } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { tag } from '../../plan/draft.js';
-import { channelOfClient } from '../command/channel.js';
-import { findClientBehind } from '../command/client.js';
-import { mayConvertText } from '../command/custom-client.js';
-import { stringRef, type TokenRef } from '../command/token-ref.js';
-import { insertBefore, operandText, stringLiteral } from '../text/edits.js';
-import type { TokenPlan } from '../token/plan.js';
-import { mayMoveAhead } from './checked-reply.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.ts';
+import { isErrorHandled } from '../../../semantic/syntax/functions.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { isPresenceAt } from '../../../semantic/flow/reply-uses.ts';
+import { textOf } from '../../../semantic/sources.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { soleValueOf } from '../../../semantic/resolution/values.ts';
+import { isReassigned, variableNamed, variablesIn } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { tag } from '../../plan/draft.ts';
+import { channelOfClient } from '../command/channel.ts';
+import { findClientBehind } from '../command/client.ts';
+import { mayConvertText } from '../command/custom-client.ts';
+import { stringRef, type TokenRef } from '../command/token-ref.ts';
+import { insertBefore, operandText, stringLiteral } from '../text/edits.ts';
+import type { TokenPlan } from '../token/plan.ts';
+import { mayMoveAhead } from './checked-reply.ts';
 
 /**
  * Null if the GET cannot be sent there.

@@ -1,21 +1,21 @@
 /** Finds the declarations that can go once nothing reads a name. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { calleeName, classOf, isCallOf, isClass, unwrap } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { takenMethod } from '../../../semantic/redis/commands.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { scriptOf } from '../../../semantic/redis/scripts.js';
-import { hasNodeOfType, nodesOfType } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { bindingOf, readsOf, writesOf } from '../../../semantic/syntax/variables.js';
-import type { Node, TSESTree } from '../../../support/types.js';
+import { calleeName, classOf, isCallOf, isClass, unwrap } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { takenMethod } from '../../../semantic/redis/commands.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { scriptOf } from '../../../semantic/redis/scripts.ts';
+import { hasNodeOfType, nodesOfType } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { bindingOf, readsOf, writesOf } from '../../../semantic/syntax/variables.ts';
+import type { Node, TSESTree } from '../../../support/types.ts';
 import {
   isKeptToClass,
   isPrivate,
   membersNamed,
   usesOfMember,
   withBareConstructor,
-} from '../../../project/description/private-members.js';
+} from '../../../project/description/private-members.ts';
 
 interface Binding {
   /** The name in its declaration, or the member. */

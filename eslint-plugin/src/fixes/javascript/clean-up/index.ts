@@ -5,17 +5,17 @@
  *     await redis.set(key, owner, …);        await redis.set(key, token, …);
  */
 import { childrenOf, propertyName } from 'lockproof-engine/syntax';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { functionOf, isClass } from '../../../semantic/syntax/ast.js';
-import { asParameter } from '../../../semantic/syntax/functions.js';
-import { nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { lazy } from '../../../support/once.js';
-import type { Node, Range } from '../../../support/types.js';
-import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
-import { prepend, replaceRange } from '../text/edits.js';
-import { findBinding } from './declarations.js';
-import { findNewReads } from './new-reads.js';
-import { removeKeepingLoad } from './unused-import.js';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { functionOf, isClass } from '../../../semantic/syntax/ast.ts';
+import { asParameter } from '../../../semantic/syntax/functions.ts';
+import { nodesIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { lazy } from '../../../support/once.ts';
+import type { Node, Range } from '../../../support/types.ts';
+import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
+import { prepend, replaceRange } from '../text/edits.ts';
+import { findBinding } from './declarations.ts';
+import { findNewReads } from './new-reads.ts';
+import { removeKeepingLoad } from './unused-import.ts';
 
 interface CleanedUp {
   readonly edits: TaggedEdit[];

@@ -1,11 +1,11 @@
 /** Asks the parsed result of a draft which of the file's old names its new code reads. */
 import { childrenOf, isFunction } from 'lockproof-engine/syntax';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { applyEdits, findEditAround, normalizeEdits, oldOffsetOf, placeEdits } from '../../plan/apply.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import type { Edit } from '../../result.js';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
+import type { Node } from '../../../support/types.ts';
+import { applyEdits, findEditAround, normalizeEdits, oldOffsetOf, placeEdits } from '../../plan/apply.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import type { Edit } from '../../result.ts';
 
 interface NewReads {
   /** The offsets, in the old text, of the names that declare these variables. */

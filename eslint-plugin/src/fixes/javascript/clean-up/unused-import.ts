@@ -1,15 +1,15 @@
 /** Removes a declaration whose names are no longer read. A module of the project that acts when it is loaded is still loaded. */
 import { childrenOf, isFunction, isResultDiscarded } from 'lockproof-engine/syntax';
 import { isBuiltin } from 'node:module';
-import { isClass } from '../../../semantic/syntax/ast.js';
-import { dottedNameOf } from '../../../semantic/resolution/members.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.js';
-import type { Node, TSESTree } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { requireSource, specifierOf } from '../import/syntax.js';
-import { removeWithComments } from '../text/comments.js';
-import { replace } from '../text/edits.js';
+import { isClass } from '../../../semantic/syntax/ast.ts';
+import { dottedNameOf } from '../../../semantic/resolution/members.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import type { Node, TSESTree } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import { requireSource, specifierOf } from '../import/syntax.ts';
+import { removeWithComments } from '../text/comments.ts';
+import { replace } from '../text/edits.ts';
 
 export function removeKeepingLoad(declaration: Node): DraftEdit {
   const source = isTypeImport(declaration) ? null : specifierOf(declaration);

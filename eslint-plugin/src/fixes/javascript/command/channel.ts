@@ -15,21 +15,21 @@ import {
   type ScriptForm,
 } from 'lockproof-engine/clients';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, membersOf, stringValue } from '../../../semantic/syntax/ast.js';
-import { clientsOf, libraryOf } from '../../../semantic/redis/clients.js';
-import { batchOf, callbackOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { mayHaveKeyPrefix, skipsKeyPrefix } from '../../../semantic/redis/key-prefix.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { invocationOf } from '../../../semantic/syntax/functions.js';
-import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesOfType, searchPrograms, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { asConstant, bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import { dependsOn } from '../../../workspace/packages.js';
-import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
-import { stringLiteral } from '../text/edits.js';
+import { calledOn, calleeName, membersOf, stringValue } from '../../../semantic/syntax/ast.ts';
+import { clientsOf, libraryOf } from '../../../semantic/redis/clients.ts';
+import { batchOf, callbackOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { mayHaveKeyPrefix, skipsKeyPrefix } from '../../../semantic/redis/key-prefix.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { invocationOf } from '../../../semantic/syntax/functions.ts';
+import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { fileOf, nodesOfType, searchPrograms, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { asConstant, bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
+import { dependsOn } from '../../../workspace/packages.ts';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.ts';
+import { stringLiteral } from '../text/edits.ts';
 import {
   assertSentAlone,
   findSpelledLibrary,
@@ -38,9 +38,9 @@ import {
   listCommandsOn,
   traceClient,
   withSettings,
-} from './client.js';
-import { repliesNumbersAsText } from './custom-client.js';
-import type { Shape } from '../../../project/description/shapes.js';
+} from './client.ts';
+import { repliesNumbersAsText } from './custom-client.ts';
+import type { Shape } from '../../../project/description/shapes.ts';
 
 /** `words` is `send('EVAL', S, '1', key)`. The two other raw forms have the list of their namesakes. */
 export type ArgumentForm = ScriptForm | 'words';

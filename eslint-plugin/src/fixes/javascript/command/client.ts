@@ -10,11 +10,11 @@ import {
   type ClientLibrary,
 } from 'lockproof-engine/clients';
 import { contains, endsWithThrow, propertyName } from 'lockproof-engine/syntax';
-import { scriptDialectOf } from '../../../locks/dialects.js';
-import { mayBeBatch } from '../../../project/description/premises/client.js';
-import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { restIndexOf } from '../../../project/key-search/keys.js';
+import { scriptDialectOf } from '../../../locks/dialects.ts';
+import { mayBeBatch } from '../../../project/description/premises/client.ts';
+import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { restIndexOf } from '../../../project/key-search/keys.ts';
 import {
   calledOn,
   calleeName,
@@ -24,39 +24,39 @@ import {
   rootOf,
   unwrap,
   wrapped,
-} from '../../../semantic/syntax/ast.js';
-import { clientOf, clientsOf, hasWrongType, libraryOf } from '../../../semantic/redis/clients.js';
-import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { skipsKeyPrefix } from '../../../semantic/redis/key-prefix.js';
-import { valuesOf, type Definition } from '../../../semantic/resolution/definitions.js';
-import { libraryOfFramework } from '../../../semantic/redis/framework-clients.js';
+} from '../../../semantic/syntax/ast.ts';
+import { clientOf, clientsOf, hasWrongType, libraryOf } from '../../../semantic/redis/clients.ts';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { skipsKeyPrefix } from '../../../semantic/redis/key-prefix.ts';
+import { valuesOf, type Definition } from '../../../semantic/resolution/definitions.ts';
+import { libraryOfFramework } from '../../../semantic/redis/framework-clients.ts';
 import {
   asParameter,
   invocationOf,
   isInTryHandler,
   isInvocation,
   senderOf,
-} from '../../../semantic/syntax/functions.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { DISPATCH, PROJECT } from '../../../semantic/reach.js';
-import { referencesTo } from '../../../semantic/resolution/references.js';
-import { holderOf, isDropped } from '../../../semantic/flow/reply-uses.js';
-import { commandAt, fileOf, isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { onlyStatementOf } from '../../../semantic/syntax/statements.js';
-import { targetsOf } from '../../../semantic/resolution/targets.js';
-import { hasOwnShape } from '../../../semantic/types/own-shape.js';
-import { annotationOf } from '../../../semantic/types/type-annotations.js';
-import { importOf, resolve } from '../../../semantic/resolution/values.js';
-import { asConstant, bindingOf, variableNamed } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { dependsOn, installedMajor } from '../../../workspace/packages.js';
-import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
-import { operandText } from '../text/edits.js';
-import { namesSameAt } from '../text/names.js';
-import { isOfOtherClient, listCustomSettings } from './custom-client.js';
-import { isOpaqueProxy, replacesSending } from './proxy.js';
-import { listOtherTargets } from '../wrapper/implementations.js';
-import { listDeclaredTypes } from '../wrapper/family.js';
+} from '../../../semantic/syntax/functions.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { DISPATCH, PROJECT } from '../../../semantic/reach.ts';
+import { referencesTo } from '../../../semantic/resolution/references.ts';
+import { holderOf, isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { commandAt, fileOf, isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { onlyStatementOf } from '../../../semantic/syntax/statements.ts';
+import { targetsOf } from '../../../semantic/resolution/targets.ts';
+import { hasOwnShape } from '../../../semantic/types/own-shape.ts';
+import { annotationOf } from '../../../semantic/types/type-annotations.ts';
+import { importOf, resolve } from '../../../semantic/resolution/values.ts';
+import { asConstant, bindingOf, variableNamed } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { dependsOn, installedMajor } from '../../../workspace/packages.ts';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.ts';
+import { operandText } from '../text/edits.ts';
+import { namesSameAt } from '../text/names.ts';
+import { isOfOtherClient, listCustomSettings } from './custom-client.ts';
+import { isOpaqueProxy, replacesSending } from './proxy.ts';
+import { listOtherTargets } from '../wrapper/implementations.ts';
+import { listDeclaredTypes } from '../wrapper/family.ts';
 
 interface IdentifiedClient {
   readonly library: ClientLibrary | null;

@@ -3,12 +3,12 @@
  * searched for in the whole project, because they may reach the client through any options object, or apply to all clients.
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, stringValue } from '../../../semantic/syntax/ast.js';
-import type { RedisCommand } from '../../../semantic/redis/commands.js';
-import { nodesIn, searchPrograms, textOf } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { sentNameOf } from './operands.js';
+import { calleeName, stringValue } from '../../../semantic/syntax/ast.ts';
+import type { RedisCommand } from '../../../semantic/redis/commands.ts';
+import { nodesIn, searchPrograms, textOf } from '../../../semantic/sources.ts';
+import type { Node } from '../../../support/types.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { sentNameOf } from './operands.ts';
 
 /** By a word that its file contains. */
 type Settings = Readonly<Record<string, (node: Node) => boolean>>;

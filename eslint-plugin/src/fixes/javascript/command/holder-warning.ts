@@ -8,24 +8,24 @@
  *                                                       if (!released) console.warn('Lock expired before release');
  */
 import { contains } from 'lockproof-engine/syntax';
-import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
-import type { FileLock } from '../../../locks/index.js';
-import { familyOf } from '../../../project/description/sites/callers.js';
-import { isPaired, withCallers, type Site } from '../../../project/description/sites/index.js';
-import { searchSites } from '../../../project/description/sites/origins.js';
-import { listPrecautions } from '../../../project/description/sites/precautions.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { nodesOfType, spanOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import type { Node } from '../../../support/types.js';
-import { decline, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { findOtherDeclaration } from '../../../project/description/premises/dependents.js';
-import { prepend, replace } from '../text/edits.js';
-import { Names } from '../text/names.js';
-import { matchHeldFlagAt } from './match/held.js';
-import { writeHeldFlag } from './write/held.js';
-import { checkReply, writeIsFailure, writeLossWarning } from './write/loss.js';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.ts';
+import type { FileLock } from '../../../locks/index.ts';
+import { familyOf } from '../../../project/description/sites/callers.ts';
+import { isPaired, withCallers, type Site } from '../../../project/description/sites/index.ts';
+import { searchSites } from '../../../project/description/sites/origins.ts';
+import { listPrecautions } from '../../../project/description/sites/precautions.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { nodesOfType, spanOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import type { Node } from '../../../support/types.ts';
+import { decline, tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { findOtherDeclaration } from '../../../project/description/premises/dependents.ts';
+import { prepend, replace } from '../text/edits.ts';
+import { Names } from '../text/names.ts';
+import { matchHeldFlagAt } from './match/held.ts';
+import { writeHeldFlag } from './write/held.ts';
+import { checkReply, writeIsFailure, writeLossWarning } from './write/loss.ts';
 
 /**
  * Null if only holders send the release. A warning within the helper is then tried, as it is if no flag can keep a refused request silent.

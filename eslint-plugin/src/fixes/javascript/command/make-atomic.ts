@@ -1,11 +1,11 @@
 /** Makes one release or renewal atomic: matches its form, then writes it. */
 import { outlineScript } from 'lockproof-engine/lua';
-import { isAcquire, usesAt } from '../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { scriptTextOf } from '../../../project/description/uses/roles.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
-import type { Node, Span } from '../../../support/types.js';
+import { isAcquire, usesAt } from '../../../project/description/sites/index.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { scriptTextOf } from '../../../project/description/uses/roles.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { textOf } from '../../../semantic/sources.ts';
+import type { Node, Span } from '../../../support/types.ts';
 import {
   tag,
   unlessDeclined,
@@ -13,16 +13,16 @@ import {
   type DraftEdit,
   type Tag,
   type TaggedEdit,
-} from '../../plan/draft.js';
-import { publishStage } from '../../plan/stages.js';
-import { editRange, lines, prepend, replace } from '../text/edits.js';
-import { matchCommand } from './match/command.js';
-import type { OtherKeys } from './match/other-keys.js';
-import type { LockContext, PlainCommand } from './match/plain.js';
-import type { TokenRef } from './token-ref.js';
-import { writeInPlace } from './write/in-place.js';
-import { writePlainCommand, writeTokenAsValue } from './write/plain.js';
-import type { Names } from '../text/names.js';
+} from '../../plan/draft.ts';
+import { publishStage } from '../../plan/stages.ts';
+import { editRange, lines, prepend, replace } from '../text/edits.ts';
+import { matchCommand } from './match/command.ts';
+import type { OtherKeys } from './match/other-keys.ts';
+import type { LockContext, PlainCommand } from './match/plain.ts';
+import type { TokenRef } from './token-ref.ts';
+import { writeInPlace } from './write/in-place.ts';
+import { writePlainCommand, writeTokenAsValue } from './write/plain.ts';
+import type { Names } from '../text/names.ts';
 
 /** The part of a fix that is planned already. */
 interface Plan {

@@ -1,16 +1,16 @@
 /** The key and the TTL of a command, as far as a rewritten command depends on them. */
 import { isWrittenAsRaw } from 'lockproof-engine';
-import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calledOn, calleeName, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { commandName, takenMethod } from '../../../semantic/redis/commands.js';
-import { isTypeScript, textOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { operandText } from '../text/edits.js';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { calledOn, calleeName, stringValue, unwrap } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { commandName, takenMethod } from '../../../semantic/redis/commands.ts';
+import { isTypeScript, textOf } from '../../../semantic/sources.ts';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { operandText } from '../text/edits.ts';
 
 /** The runtime refuses shorter and longer leases. */
 const MIN_LEASE_MS = 100;

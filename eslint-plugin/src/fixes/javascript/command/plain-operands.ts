@@ -8,13 +8,13 @@ import {
   holdsOnEveryPath,
   isAcquire,
   type Site,
-} from '../../../project/description/sites/index.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import type { Node } from '../../../support/types.js';
-import { isNeverEmpty, readsClockOrChance } from '../token/plan.js';
+} from '../../../project/description/sites/index.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { nodesIn } from '../../../semantic/sources.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import type { Node } from '../../../support/types.ts';
+import { isNeverEmpty, readsClockOrChance } from '../token/plan.ts';
 
 /** True if there is an acquire, and each is shown to store a string or a number that its own request has made. */
 export function storesFreshText(sites: readonly Site[]): boolean {

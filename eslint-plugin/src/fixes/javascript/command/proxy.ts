@@ -9,12 +9,12 @@
  */
 import { commandSpec } from 'lockproof-engine/commands';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.js';
-import { logCallAround } from '../../../semantic/flow/trace.js';
-import { isEmptyValue, targetOf, type Definition } from '../../../semantic/resolution/definitions.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { hasNodeOfType, nodesByName, nodesOfType, searchPrograms } from '../../../semantic/sources.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.ts';
+import { logCallAround } from '../../../semantic/flow/trace.ts';
+import { isEmptyValue, targetOf, type Definition } from '../../../semantic/resolution/definitions.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { hasNodeOfType, nodesByName, nodesOfType, searchPrograms } from '../../../semantic/sources.ts';
 import {
   calledOn,
   calleeName,
@@ -23,11 +23,11 @@ import {
   isWriteTarget,
   stringValue,
   wrapped,
-} from '../../../semantic/syntax/ast.js';
-import { parametersOf, patternOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { readsOfName } from '../../../semantic/syntax/variables.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import { matching } from '../../../workspace/text-facts.js';
+} from '../../../semantic/syntax/ast.ts';
+import { parametersOf, patternOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { readsOfName } from '../../../semantic/syntax/variables.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import { matching } from '../../../workspace/text-facts.ts';
 
 /** True for a `new Proxy(…)` whose `get` trap is not shown to forward every command as it is. */
 export function isOpaqueProxy({ node }: Definition): boolean {

@@ -9,21 +9,21 @@ import {
   restoresString,
   serialisedOperandOf,
   valueParameterOf,
-} from '../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calleeName } from '../../../semantic/syntax/ast.js';
-import { libraryOf } from '../../../semantic/redis/clients.js';
-import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { resultsOf } from '../../../semantic/syntax/functions.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { isEquality } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript } from '../../../semantic/sources.js';
-import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types/infer.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, declaratorOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
-import { existingRef, stringRef, type TokenRef } from './token-ref.js';
+} from '../../../project/description/uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { calleeName } from '../../../semantic/syntax/ast.ts';
+import { libraryOf } from '../../../semantic/redis/clients.ts';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { resultsOf } from '../../../semantic/syntax/functions.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { isEquality } from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript } from '../../../semantic/sources.ts';
+import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types/infer.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { bindingOf, declaratorOf } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { decline } from '../../plan/draft.ts';
+import { existingRef, stringRef, type TokenRef } from './token-ref.ts';
 
 /** True if the uses store and expect only values that a generated comparison can take as they are. */
 export function hasTextValue(uses: readonly JavaScriptUse[]): boolean {

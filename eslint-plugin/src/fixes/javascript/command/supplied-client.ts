@@ -15,25 +15,25 @@ import {
   UNSUPPORTED_CLIENTS,
 } from 'lockproof-engine/clients';
 import { isFunction, isOfType, propertyName } from 'lockproof-engine/syntax';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { suitsRuntime } from '../../../project/description/uses/key-operands.js';
-import { DISPATCH } from '../../../semantic/reach.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { importOf, resolve } from '../../../semantic/resolution/values.js';
-import { fileOf, nodesByName, searchPrograms, trySearch } from '../../../semantic/sources.js';
-import { calleeName, classOf, isWriteTarget, rootOf, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
-import { asParameter, listChain } from '../../../semantic/syntax/functions.js';
-import { variableNamesIn } from '../../../semantic/syntax/variables.js';
-import { annotationOf } from '../../../semantic/types/type-annotations.js';
-import { closureOf } from '../../../support/groups.js';
-import type { Node } from '../../../support/types.js';
-import { DEPENDENCY_FIELDS, isObject } from '../../../workspace/json.js';
-import { manifestsAbove } from '../../../workspace/manifests.js';
-import { installedMajor } from '../../../workspace/packages.js';
-import { matching } from '../../../workspace/text-facts.js';
-import { channelOf } from './channel.js';
-import { listCommandsOn } from './client.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { suitsRuntime } from '../../../project/description/uses/key-operands.ts';
+import { DISPATCH } from '../../../semantic/reach.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { importOf, resolve } from '../../../semantic/resolution/values.ts';
+import { fileOf, nodesByName, searchPrograms, trySearch } from '../../../semantic/sources.ts';
+import { calleeName, classOf, isWriteTarget, rootOf, unwrap, wrapped } from '../../../semantic/syntax/ast.ts';
+import { asParameter, listChain } from '../../../semantic/syntax/functions.ts';
+import { variableNamesIn } from '../../../semantic/syntax/variables.ts';
+import { annotationOf } from '../../../semantic/types/type-annotations.ts';
+import { closureOf } from '../../../support/groups.ts';
+import type { Node } from '../../../support/types.ts';
+import { DEPENDENCY_FIELDS, isObject } from '../../../workspace/json.ts';
+import { manifestsAbove } from '../../../workspace/manifests.ts';
+import { installedMajor } from '../../../workspace/packages.ts';
+import { matching } from '../../../workspace/text-facts.ts';
+import { channelOf } from './channel.ts';
+import { listCommandsOn } from './client.ts';
 
 /** A further condition only: a `cache`, a `store` or a `redisService` may be a wrapper that no search has found. */
 const NAMES_CLIENT = /^[#_]?(?:(?:io)?redis|valkey|client|(?:redis|valkey)_?(?:client|conn(?:ection)?))$/i;

@@ -1,10 +1,10 @@
 /** How generated code names a token at one place. */
-import { functionsAround } from '../../../semantic/syntax/ast.js';
-import { isPresenceAt } from '../../../semantic/flow/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
-import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
-import { asConstant, bindingOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
+import { functionsAround } from '../../../semantic/syntax/ast.ts';
+import { isPresenceAt } from '../../../semantic/flow/reply-uses.ts';
+import { textOf } from '../../../semantic/sources.ts';
+import { hasType, mayHaveType } from '../../../semantic/types/infer.ts';
+import { asConstant, bindingOf } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
 
 export interface TokenRef {
   readonly text: string;

@@ -6,19 +6,19 @@
  *                                                                  lease?.letExpire();
  *     if (!ok) return;                                             if (!lease) return;
  */
-import { followsFromKey } from '../../../project/description/uses/key-operands.js';
-import type { FileLock } from '../../../locks/index.js';
-import { descriptionOf } from '../../../project/description/lock.js';
-import type { Site } from '../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { widenTest } from '../../../semantic/flow/reply-uses.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { isErrorHandled, resultsOf } from '../../../semantic/syntax/functions.js';
-import type { Node } from '../../../support/types.js';
-import { weighUses } from '../../plan/concerns.js';
+import { followsFromKey } from '../../../project/description/uses/key-operands.ts';
+import type { FileLock } from '../../../locks/index.ts';
+import { descriptionOf } from '../../../project/description/lock.ts';
+import type { Site } from '../../../project/description/sites/index.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { widenTest } from '../../../semantic/flow/reply-uses.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { isErrorHandled, resultsOf } from '../../../semantic/syntax/functions.ts';
+import type { Node } from '../../../support/types.ts';
+import { weighUses } from '../../plan/concerns.ts';
 import {
   catchObstacle,
   caveatAt,
@@ -27,19 +27,19 @@ import {
   unlessDeclined,
   type Candidate,
   type Draft,
-} from '../../plan/draft.js';
-import { identifyClient } from '../command/client.js';
-import { ttlOf } from '../command/operands.js';
-import { findTestOfError, mayRejectUnhandled } from '../../../project/description/errors.js';
-import { mayReplaceClient } from '../tests/index.js';
-import { replace } from '../text/edits.js';
-import { listCaveats } from '../token/caveats.js';
-import { matchDeclaration, writeDeclaration } from '../token/declaration.js';
-import { findOperand } from '../token/move/inputs.js';
-import { hasPlainKey, isPlainAcquire, writeTryAcquire } from '../token/lease.js';
-import { TokenPlan } from '../token/plan.js';
-import { bindResult } from '../token/result-binding.js';
-import { selectLock, type SelectedLock } from '../token/selection.js';
+} from '../../plan/draft.ts';
+import { identifyClient } from '../command/client.ts';
+import { ttlOf } from '../command/operands.ts';
+import { findTestOfError, mayRejectUnhandled } from '../../../project/description/errors.ts';
+import { mayReplaceClient } from '../tests/index.ts';
+import { replace } from '../text/edits.ts';
+import { listCaveats } from '../token/caveats.ts';
+import { matchDeclaration, writeDeclaration } from '../token/declaration.ts';
+import { findOperand } from '../token/move/inputs.ts';
+import { hasPlainKey, isPlainAcquire, writeTryAcquire } from '../token/lease.ts';
+import { TokenPlan } from '../token/plan.ts';
+import { bindResult } from '../token/result-binding.ts';
+import { selectLock, type SelectedLock } from '../token/selection.ts';
 
 /** Best first. Only a lease that is left to expire can be safe: the other two leave the release to the user. */
 export function* listLoneAcquireFixes(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {

@@ -1,12 +1,12 @@
 /** Finds the script of a release, however the client is asked to run it. */
 import { contains } from 'lockproof-engine/syntax';
-import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { scriptTextOf } from '../../../project/description/uses/roles.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { WITH_TESTS } from '../../../semantic/reach.js';
-import type { RedisCommand } from '../../../semantic/redis/commands.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { scriptTextOf } from '../../../project/description/uses/roles.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { WITH_TESTS } from '../../../semantic/reach.ts';
+import type { RedisCommand } from '../../../semantic/redis/commands.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
 import {
   commandsIn,
   fileOf,
@@ -15,14 +15,14 @@ import {
   searchFiles,
   sourceOf,
   spanOf,
-} from '../../../semantic/sources.js';
-import { constantTextOf } from '../../../semantic/strings/evaluate.js';
-import { calleeName, stringValue } from '../../../semantic/syntax/ast.js';
-import { asParameter } from '../../../semantic/syntax/functions.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { removeWithComments } from '../text/comments.js';
+} from '../../../semantic/sources.ts';
+import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
+import { calleeName, stringValue } from '../../../semantic/syntax/ast.ts';
+import { asParameter } from '../../../semantic/syntax/functions.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import { removeWithComments } from '../text/comments.ts';
 
 /** The calls of `defineCommand` that give the client this call's method. */
 const listDefinitions = (call: CallExpression): CallExpression[] =>

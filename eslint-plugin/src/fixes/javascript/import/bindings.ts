@@ -1,8 +1,8 @@
 /** Finds the names that a file already imports from a package. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
-import type { List } from './list.js';
-import { importEqualsSource, requireSource } from './syntax.js';
+import type { Node, SourceCode, TSESTree } from '../../../support/types.ts';
+import type { List } from './list.ts';
+import { importEqualsSource, requireSource } from './syntax.ts';
 
 export interface Binding {
   /** Null for the whole module. */

@@ -1,11 +1,11 @@
 /** Writes a new import or require in the style of the existing ones. */
 import { childrenOf } from 'lockproof-engine/syntax';
-import { once } from '../../../support/once.js';
-import type { Node, SourceCode } from '../../../support/types.js';
-import type { Edit } from '../../result.js';
-import { placeFor } from './place.js';
-import { isDirective, specifierOf, type Syntax } from './syntax.js';
-import { insert } from './text.js';
+import { once } from '../../../support/once.ts';
+import type { Node, SourceCode } from '../../../support/types.ts';
+import type { Edit } from '../../result.ts';
+import { placeFor } from './place.ts';
+import { isDirective, specifierOf, type Syntax } from './syntax.ts';
+import { insert } from './text.ts';
 
 export interface NewDeclaration {
   syntax: Syntax;

@@ -1,6 +1,6 @@
 /** Tells a file's header comments from the comments of its first statement. */
-import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
-import { specifierOf } from './syntax.js';
+import type { Node, SourceCode, TSESTree } from '../../../support/types.ts';
+import { specifierOf } from './syntax.ts';
 
 /** Directives that apply to the next line, and so must stay directly above it. */
 export const OF_NEXT_LINE =

@@ -1,11 +1,11 @@
 /** Imports names from a package, through an existing import or require where there is one. */
-import type { Node, SourceCode } from '../../../support/types.js';
-import type { Edit } from '../../result.js';
-import { listBindings, type Binding } from './bindings.js';
-import { newDeclaration } from './declaration.js';
-import { appendNames, specifiers } from './list.js';
-import { freeName, isVisible } from './names.js';
-import { syntaxOf } from './syntax.js';
+import type { Node, SourceCode } from '../../../support/types.ts';
+import type { Edit } from '../../result.ts';
+import { listBindings, type Binding } from './bindings.ts';
+import { newDeclaration } from './declaration.ts';
+import { appendNames, specifiers } from './list.ts';
+import { freeName, isVisible } from './names.ts';
+import { syntaxOf } from './syntax.ts';
 
 export interface ImportRequest {
   source: string;

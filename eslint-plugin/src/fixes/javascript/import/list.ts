@@ -1,7 +1,7 @@
 /** Adds names to the specifiers of an import or of a destructured require. */
-import type { SourceCode, TSESTree } from '../../../support/types.js';
-import type { Edit } from '../../result.js';
-import { indentAt, insert, newlineOf } from './text.js';
+import type { SourceCode, TSESTree } from '../../../support/types.ts';
+import type { Edit } from '../../result.ts';
+import { indentAt, insert, newlineOf } from './text.ts';
 
 export type List = TSESTree.ImportDeclaration | TSESTree.ObjectPattern;
 

@@ -1,5 +1,5 @@
 /** Resolves names at the places where a fix uses them. */
-import type { Node, Scope, SourceCode } from '../../../support/types.js';
+import type { Node, Scope, SourceCode } from '../../../support/types.ts';
 
 /** True if no inner scope shadows the module-level name at any of the places. */
 export function isVisible(sourceCode: SourceCode, places: readonly Node[], name: string): boolean {

@@ -1,9 +1,9 @@
 /** Where a new import or require goes. */
 import { isBuiltin } from 'node:module';
-import type { Node, Program, SourceCode, TSESTree } from '../../../support/types.js';
-import { startWithOwnComments } from './header.js';
-import { importEqualsSource, isDirective, requiredSource, specifierOf, type Syntax } from './syntax.js';
-import { endOfLine, indentAt, newlineOf } from './text.js';
+import type { Node, Program, SourceCode, TSESTree } from '../../../support/types.ts';
+import { startWithOwnComments } from './header.ts';
+import { importEqualsSource, isDirective, requiredSource, specifierOf, type Syntax } from './syntax.ts';
+import { endOfLine, indentAt, newlineOf } from './text.ts';
 
 export interface ImportPlace {
   at: number;

@@ -1,9 +1,9 @@
 /** Detects a file's module syntax. */
 import { isAbsolute } from 'node:path';
 import { functionAround, nodesOfType, propertyName } from 'lockproof-engine/syntax';
-import { once } from '../../../support/once.js';
-import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
-import { moduleTypeOf } from '../../../workspace/packages.js';
+import { once } from '../../../support/once.ts';
+import type { Node, SourceCode, TSESTree } from '../../../support/types.ts';
+import { moduleTypeOf } from '../../../workspace/packages.ts';
 
 /** `import =` is TypeScript's own form of CommonJS, the only one that `verbatimModuleSyntax` allows there. */
 export type Syntax = 'import' | 'require' | 'import =';

@@ -1,7 +1,7 @@
 /** Line endings, indentation and other properties of a file's text. */
-import { once } from '../../../support/once.js';
-import type { SourceCode } from '../../../support/types.js';
-import type { Edit } from '../../result.js';
+import { once } from '../../../support/once.ts';
+import type { SourceCode } from '../../../support/types.ts';
+import type { Edit } from '../../result.ts';
 
 export const insert = (at: number, text: string): Edit => ({ range: [at, at], text });
 

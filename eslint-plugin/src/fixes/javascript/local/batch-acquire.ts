@@ -1,23 +1,23 @@
 /** Turns `multi().setnx(key, value).expire(key, ttl).exec()` into one SET with NX, so that a refused request renews nothing. */
 import { dialectOf } from 'lockproof-engine/clients';
 import { alwaysExits, contains, propertyName } from 'lockproof-engine/syntax';
-import type { FileLock, LockCall } from '../../../locks/index.js';
-import { calleeName, functionOf, isOptionalChain, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { chainedCall } from '../../../semantic/syntax/functions.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { widenTest } from '../../../semantic/flow/reply-uses.js';
-import { commandAt, textOf } from '../../../semantic/sources.js';
-import { asConstant, bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import { isOneKey } from '../../../semantic/strings/evaluate.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { tag, type Draft } from '../../plan/draft.js';
-import { identifyClient } from '../command/client.js';
-import { unitOfExpire } from '../command/operands.js';
-import { operandText, replace, replaceRange, withParentheses, writeCall } from '../text/edits.js';
-import { Names } from '../text/names.js';
-import { adaptTest } from './expiry.js';
-import { spellingOf, writeLockOptions } from './options.js';
+import type { FileLock, LockCall } from '../../../locks/index.ts';
+import { calleeName, functionOf, isOptionalChain, unwrap, wrapped } from '../../../semantic/syntax/ast.ts';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { chainedCall } from '../../../semantic/syntax/functions.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { widenTest } from '../../../semantic/flow/reply-uses.ts';
+import { commandAt, textOf } from '../../../semantic/sources.ts';
+import { asConstant, bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import { isOneKey } from '../../../semantic/strings/evaluate.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { tag, type Draft } from '../../plan/draft.ts';
+import { identifyClient } from '../command/client.ts';
+import { unitOfExpire } from '../command/operands.ts';
+import { operandText, replace, replaceRange, withParentheses, writeCall } from '../text/edits.ts';
+import { Names } from '../text/names.ts';
+import { adaptTest } from './expiry.ts';
+import { spellingOf, writeLockOptions } from './options.ts';
 
 /** Where the first command's reply is in the result of `exec()`. */
 const FIRST_REPLY = { pair: [0, 1], reply: [0] };

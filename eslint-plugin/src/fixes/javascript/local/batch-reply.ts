@@ -1,16 +1,16 @@
 /** Finds the reply of a queued command among those of its pipeline or MULTI. */
 import { dialectOf } from 'lockproof-engine/clients';
-import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
-import { calleeName, isOptionalChain } from '../../../semantic/syntax/ast.js';
-import { batchOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { listChain } from '../../../semantic/syntax/functions.js';
-import { holderOf } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/syntax/statements.js';
-import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
-import { identifyClient } from '../command/client.js';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.ts';
+import { calleeName, isOptionalChain } from '../../../semantic/syntax/ast.ts';
+import { batchOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { listChain } from '../../../semantic/syntax/functions.ts';
+import { holderOf } from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript } from '../../../semantic/sources.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { isReassigned, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { decline } from '../../plan/draft.ts';
+import { identifyClient } from '../command/client.ts';
 
 export interface BatchReply {
   /** The `exec()`, which is awaited as a statement. */

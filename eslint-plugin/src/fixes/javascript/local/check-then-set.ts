@@ -5,38 +5,38 @@
  *     await redis.set(key, '1', 'EX', 30);           if (!acquired) return;
  */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
-import { mayBeList } from '../../../project/description/uses/key-operands.js';
-import type { LockCall } from '../../../locks/calls.js';
+import { mayBeList } from '../../../project/description/uses/key-operands.ts';
+import type { LockCall } from '../../../locks/calls.ts';
 import {
   declaresOne,
   findAwaitingStatement,
   isLogStatement,
-} from '../../../project/description/uses/check-branches.js';
-import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { isInTryHandler, resultsOf } from '../../../semantic/syntax/functions.js';
-import { isNamedAsLog } from '../../../semantic/effects/logging.js';
-import { isPure } from '../../../semantic/effects/purity.js';
+} from '../../../project/description/uses/check-branches.ts';
+import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.ts';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { isInTryHandler, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { isNamedAsLog } from '../../../semantic/effects/logging.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
 import {
   readsOfReply,
   testsOf,
   testsPresence,
   widenTest,
   type Test,
-} from '../../../semantic/flow/reply-uses.js';
-import { commandAt, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import { caveatAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { doubtAboutNx, hasSpread, identifyClient } from '../command/client.js';
-import { namesDeclaredBy } from '../ordering/work.js';
-import { lines, operandText, prepend, removeStatement, replace, writeCall } from '../text/edits.js';
-import { Names } from '../text/names.js';
-import { mayThrowAt, readsSharedState } from './early-reads.js';
-import { writeCallOfNxMethod } from './nx-method.js';
-import { spellingOf, writeLockOptions } from './options.js';
-import { matchSetWrapper, writeSetIfAbsent } from './set-if-absent.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { commandAt, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.ts';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.ts';
+import { caveatAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { doubtAboutNx, hasSpread, identifyClient } from '../command/client.ts';
+import { namesDeclaredBy } from '../ordering/work.ts';
+import { lines, operandText, prepend, removeStatement, replace, writeCall } from '../text/edits.ts';
+import { Names } from '../text/names.ts';
+import { mayThrowAt, readsSharedState } from './early-reads.ts';
+import { writeCallOfNxMethod } from './nx-method.ts';
+import { spellingOf, writeLockOptions } from './options.ts';
+import { matchSetWrapper, writeSetIfAbsent } from './set-if-absent.ts';
 
 interface Check {
   /** The statement that sends it, which may be the branch. */

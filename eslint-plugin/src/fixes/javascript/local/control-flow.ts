@@ -1,22 +1,22 @@
 /** Fixes for when the work and the release run. */
 import { ancestorsOf, contains, isFinallyBlock } from 'lockproof-engine/syntax';
-import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
-import type { LockCall } from '../../../locks/index.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.ts';
+import type { LockCall } from '../../../locks/index.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
 import {
   holderOf,
   isCondition,
   outcomeAt,
   readsOfReply,
   widenTest,
-} from '../../../semantic/flow/reply-uses.js';
-import { sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { variableNamed } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { tag, type Draft } from '../../plan/draft.js';
-import { mayLackPromise } from '../command/channel.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { sourceOf, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { variableNamed } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { tag, type Draft } from '../../plan/draft.ts';
+import { mayLackPromise } from '../command/channel.ts';
 import {
   append,
   ifStatement,
@@ -27,7 +27,7 @@ import {
   replaceRange,
   replaceStatement,
   stringLiteral,
-} from '../text/edits.js';
+} from '../text/edits.ts';
 
 export function removeDelete({ call, command }: LockCall): Draft | null {
   const statement = replyNode(call).parent;

@@ -1,18 +1,18 @@
 /** A merged SET evaluates its operands earlier than before, and for refused requests too. These tests find where that shows. */
 import { alwaysExits, ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { isSharedState } from '../../../project/description/sites/shared-state.js';
-import { calledOn, functionOf, isWriteTarget, rootOf } from '../../../semantic/syntax/ast.js';
-import { resultOfBuiltIn } from '../../../semantic/effects/built-ins.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { invocationOf, isInvocation } from '../../../semantic/syntax/functions.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { commandAt, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { logCallAround } from '../../../semantic/flow/trace.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
+import { isSharedState } from '../../../project/description/sites/shared-state.ts';
+import { calledOn, functionOf, isWriteTarget, rootOf } from '../../../semantic/syntax/ast.ts';
+import { resultOfBuiltIn } from '../../../semantic/effects/built-ins.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { invocationOf, isInvocation } from '../../../semantic/syntax/functions.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { outcomeAt } from '../../../semantic/flow/reply-uses.ts';
+import { commandAt, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { logCallAround } from '../../../semantic/flow/trace.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
 
 const nodesAround = (node: Node): readonly Node[] => nodesIn(functionOf(node) ?? sourceOf(node).ast);
 

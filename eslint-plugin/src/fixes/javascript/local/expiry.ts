@@ -1,11 +1,11 @@
 /** Sets the key and its TTL in one command. */
 import { contains } from 'lockproof-engine/syntax';
-import type { LockCall } from '../../../locks/index.js';
-import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { isPure } from '../../../semantic/effects/purity.js';
+import type { LockCall } from '../../../locks/index.ts';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.ts';
+import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
 import {
   conditionsAround,
   holderOf,
@@ -17,18 +17,18 @@ import {
   splitCondition,
   testsOf,
   widenTest,
-} from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { mayHaveType } from '../../../semantic/types/infer.js';
-import { bindingOf, isReassigned, variablesIn } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { decline, doubtsAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { doubtAboutNx, identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
-import { unitOfExpire } from '../command/operands.js';
-import { listTriesAround } from '../../../project/description/errors.js';
-import { dropComments, removeWithNote } from '../text/comments.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
+import { mayHaveType } from '../../../semantic/types/infer.ts';
+import { bindingOf, isReassigned, variablesIn } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { decline, doubtsAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { doubtAboutNx, identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.ts';
+import { unitOfExpire } from '../command/operands.ts';
+import { listTriesAround } from '../../../project/description/errors.ts';
+import { dropComments, removeWithNote } from '../text/comments.ts';
 import {
   operandText,
   prepend,
@@ -40,9 +40,9 @@ import {
   stringLiteral,
   withParentheses,
   writeCall,
-} from '../text/edits.js';
-import { mayChangeBefore, mayThrowAt } from './early-reads.js';
-import { spellingOf, writeLockOptions } from './options.js';
+} from '../text/edits.ts';
+import { mayChangeBefore, mayThrowAt } from './early-reads.ts';
+import { spellingOf, writeLockOptions } from './options.ts';
 
 export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere }: LockCall): Draft | null {
   if (!command || isSentElsewhere) decline('sentElsewhere', call);

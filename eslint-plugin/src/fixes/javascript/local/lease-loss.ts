@@ -1,26 +1,26 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
 import { failsHealthyWork, type Finding } from 'lockproof-engine';
 import { contains, isFunction, isLoop } from 'lockproof-engine/syntax';
-import type { LockCall } from '../../../locks/index.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { holderOf, isDropped, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { hasNodeOfType, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
-import { asConstant, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression } from '../../../support/types.js';
-import { decline, Obstacle, tag, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { matchHeldFlag } from '../command/match/held.js';
-import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.js';
-import { existingRef } from '../command/token-ref.js';
-import { mayBeBatch } from '../../../project/description/premises/client.js';
-import { listTriesAround } from '../../../project/description/errors.js';
-import { writeHeldFlag } from '../command/write/held.js';
-import { checkReply, writeIsFailure, writeLossWarning, writeWorkFailure } from '../command/write/loss.js';
-import { insertParameter } from '../text/parameters.js';
+import type { LockCall } from '../../../locks/index.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { holderOf, isDropped, testsOf } from '../../../semantic/flow/reply-uses.ts';
+import { hasNodeOfType, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.ts';
+import { statementOf, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.ts';
+import { asConstant, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression } from '../../../support/types.ts';
+import { decline, Obstacle, tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { matchHeldFlag } from '../command/match/held.ts';
+import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.ts';
+import { existingRef } from '../command/token-ref.ts';
+import { mayBeBatch } from '../../../project/description/premises/client.ts';
+import { listTriesAround } from '../../../project/description/errors.ts';
+import { writeHeldFlag } from '../command/write/held.ts';
+import { checkReply, writeIsFailure, writeLossWarning, writeWorkFailure } from '../command/write/loss.ts';
+import { insertParameter } from '../text/parameters.ts';
 import {
   asCode,
   declareBefore,
@@ -31,9 +31,9 @@ import {
   operandText,
   prepend,
   replaceStatement,
-} from '../text/edits.js';
-import { Names } from '../text/names.js';
-import { findBatchReply } from './batch-reply.js';
+} from '../text/edits.ts';
+import { Names } from '../text/names.ts';
+import { findBatchReply } from './batch-reply.ts';
 
 export function warnWhenLost(
   { call, command, keyNode }: Pick<LockCall, 'call' | 'command' | 'keyNode'>,

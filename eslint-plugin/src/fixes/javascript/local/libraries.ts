@@ -1,16 +1,16 @@
 /** Fixes for calls of lock libraries and loggers. */
 import { replacementMethod } from 'lockproof-engine';
-import { RUNTIME } from '../../../workspace/manifests.js';
-import { calledOn } from '../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { mayImportRuntime } from '../../manifest.js';
-import { tag, type Draft } from '../../plan/draft.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, textOf } from '../../../semantic/sources.js';
-import { bindingOf } from '../../../semantic/syntax/variables.js';
-import { prepend, replace, replaceRange } from '../text/edits.js';
-import { Names } from '../text/names.js';
+import { RUNTIME } from '../../../workspace/manifests.ts';
+import { calledOn } from '../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { mayImportRuntime } from '../../manifest.ts';
+import { tag, type Draft } from '../../plan/draft.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { fileOf, textOf } from '../../../semantic/sources.ts';
+import { bindingOf } from '../../../semantic/syntax/variables.ts';
+import { prepend, replace, replaceRange } from '../text/edits.ts';
+import { Names } from '../text/names.ts';
 
 export function renameMethod({ callee }: CallExpression, library: string): Draft | null {
   const method = callee.type === 'MemberExpression' ? callee.property : callee;

@@ -4,19 +4,19 @@
  *     await cache.set(key, '1', 30);       await cache.setIfAbsent(key, '1', 30);
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import { calledOn, isOptionalChain } from '../../../semantic/syntax/ast.js';
-import type { RedisCommand } from '../../../semantic/redis/commands.js';
-import { listMethods, ownerOf } from '../../../semantic/types/contracts.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { asParameter } from '../../../semantic/syntax/functions.js';
-import { commandAt, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { targetsOf } from '../../../semantic/resolution/targets.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { isPrivate } from '../../../project/description/private-members.js';
-import { findDeclaringType, listDeclaredTypes } from '../wrapper/family.js';
-import { operandText, writeCall } from '../text/edits.js';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.ts';
+import { calledOn, isOptionalChain } from '../../../semantic/syntax/ast.ts';
+import type { RedisCommand } from '../../../semantic/redis/commands.ts';
+import { listMethods, ownerOf } from '../../../semantic/types/contracts.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { asParameter } from '../../../semantic/syntax/functions.ts';
+import { commandAt, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { targetsOf } from '../../../semantic/resolution/targets.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { isPrivate } from '../../../project/description/private-members.ts';
+import { findDeclaringType, listDeclaredTypes } from '../wrapper/family.ts';
+import { operandText, writeCall } from '../text/edits.ts';
 
 interface Sent {
   readonly command: RedisCommand;

@@ -1,20 +1,20 @@
 /** Fixes for the options and arguments of one command. */
 import { areReadAlike } from 'lockproof-engine';
 import { dialectOf, libraryOfSpelling, type ClientLibrary } from 'lockproof-engine/clients';
-import type { Mismatch } from '../../../locks/dialects.js';
-import type { LockCall } from '../../../locks/index.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { clientOf } from '../../../semantic/redis/clients.js';
-import type { RedisCommand } from '../../../semantic/redis/commands.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, textOf } from '../../../semantic/sources.js';
-import { evaluateKey } from '../../../semantic/strings/evaluate.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../plan/draft.js';
-import { assertDeclaredAsProvided } from '../command/client.js';
-import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
+import type { Mismatch } from '../../../locks/dialects.ts';
+import type { LockCall } from '../../../locks/index.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { clientOf } from '../../../semantic/redis/clients.ts';
+import type { RedisCommand } from '../../../semantic/redis/commands.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { fileOf, textOf } from '../../../semantic/sources.ts';
+import { evaluateKey } from '../../../semantic/strings/evaluate.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../plan/draft.ts';
+import { assertDeclaredAsProvided } from '../command/client.ts';
+import { append, replace, replaceRange, stringLiteral } from '../text/edits.ts';
 
 type Spelling = NonNullable<Mismatch['right']>;
 

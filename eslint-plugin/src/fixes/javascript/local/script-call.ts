@@ -6,22 +6,22 @@
 import type { ClientLibrary } from 'lockproof-engine/clients';
 import { mayDelete } from 'lockproof-engine';
 import { propertyName } from 'lockproof-engine/syntax';
-import { foreignScriptCall, SCRIPT_CALLS, scriptOptionMeantBy } from '../../../locks/dialects.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { recordOf } from '../../../project/key-search/index.js';
-import { startsWithCount, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { textOf } from '../../../semantic/sources.js';
-import { listSetsWithoutTtl } from '../../../project/description/premises/stale-keys.js';
-import { unwrap } from '../../../semantic/syntax/ast.js';
-import { listProperties } from '../../../semantic/syntax/inputs.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { isScript } from '../../../workspace/languages.js';
-import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../plan/draft.js';
-import { assertDeclaredAsProvided } from '../command/client.js';
-import { replace } from '../text/edits.js';
-import { replaceArguments } from './options.js';
+import { foreignScriptCall, SCRIPT_CALLS, scriptOptionMeantBy } from '../../../locks/dialects.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { recordOf } from '../../../project/key-search/index.ts';
+import { startsWithCount, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { textOf } from '../../../semantic/sources.ts';
+import { listSetsWithoutTtl } from '../../../project/description/premises/stale-keys.ts';
+import { unwrap } from '../../../semantic/syntax/ast.ts';
+import { listProperties } from '../../../semantic/syntax/inputs.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { isScript } from '../../../workspace/languages.ts';
+import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../plan/draft.ts';
+import { assertDeclaredAsProvided } from '../command/client.ts';
+import { replace } from '../text/edits.ts';
+import { replaceArguments } from './options.ts';
 
 type Operands = Readonly<Record<'args' | 'keys', readonly Node[]>>;
 

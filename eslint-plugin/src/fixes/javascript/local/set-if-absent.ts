@@ -5,20 +5,20 @@
  *       await redis.set(key, value, 'EX', ttl);        return (await redis.set(key, value, 'EX', ttl, 'NX')) === 'OK';
  *     }                                              }
  */
-import { calleeName, isOptionalChain } from '../../../semantic/syntax/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { ownerOf } from '../../../semantic/types/contracts.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { commandsIn, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { targetsOf } from '../../../semantic/resolution/targets.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { findWrapperDeclaration, findCopy, type WrapperDeclaration } from '../wrapper/declaration.js';
-import { findDeclaringType, listDeclaredTypes } from '../wrapper/family.js';
-import { declareCopy } from '../command/write/wrapper.js';
-import { replace, stringLiteral, writeCall } from '../text/edits.js';
-import type { Names } from '../text/names.js';
+import { calleeName, isOptionalChain } from '../../../semantic/syntax/ast.ts';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { ownerOf } from '../../../semantic/types/contracts.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { commandsIn, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { targetsOf } from '../../../semantic/resolution/targets.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import { findWrapperDeclaration, findCopy, type WrapperDeclaration } from '../wrapper/declaration.ts';
+import { findDeclaringType, listDeclaredTypes } from '../wrapper/family.ts';
+import { declareCopy } from '../command/write/wrapper.ts';
+import { replace, stringLiteral, writeCall } from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
 
 const SUFFIX = 'IfAbsent';
 

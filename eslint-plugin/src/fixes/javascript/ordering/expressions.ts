@@ -1,14 +1,14 @@
 /** The fixes of ordering defects that edit one expression. All of them change behaviour, so they are suggestions. */
-import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { functionOf, unwrap } from '../../../semantic/syntax/ast.ts';
 import { isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
-import { resolve } from '../../../semantic/resolution/values.js';
-import type { Node } from '../../../support/types.js';
-import { tag, type Candidate } from '../../plan/draft.js';
-import type { FixRequest } from '../../request.js';
-import { isTypeScript, textOf } from '../../../semantic/sources.js';
-import { mayLackPromise } from '../command/channel.js';
-import { append, block, operandText, prepend, replace } from '../text/edits.js';
-import { writeOwnWarning } from '../text/logger.js';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import type { Node } from '../../../support/types.ts';
+import { tag, type Candidate } from '../../plan/draft.ts';
+import type { FixRequest } from '../../request.ts';
+import { isTypeScript, textOf } from '../../../semantic/sources.ts';
+import { mayLackPromise } from '../command/channel.ts';
+import { append, block, operandText, prepend, replace } from '../text/edits.ts';
+import { writeOwnWarning } from '../text/logger.ts';
 
 /** Iterations, timers and Node-style calls return no promise of their callbacks, so awaiting them waits for nothing. */
 function mayDropCallback(node: Node): boolean {

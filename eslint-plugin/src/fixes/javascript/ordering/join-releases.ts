@@ -15,15 +15,15 @@
  * If code that waits follows a release, that release stays in its place, and a flag tells the `finally` that it has run.
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../semantic/syntax/statements.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import type { FixRequest } from '../../request.js';
-import { removeWithComments, removeWithNote } from '../text/comments.js';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { outcomeAt } from '../../../semantic/flow/reply-uses.ts';
+import { nodesIn, textOf } from '../../../semantic/sources.ts';
+import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import type { FixRequest } from '../../request.ts';
+import { removeWithComments, removeWithNote } from '../text/comments.ts';
 import {
   append,
   asCode,
@@ -35,8 +35,8 @@ import {
   openBlockAt,
   prepend,
   removeAfter,
-} from '../text/edits.js';
-import { Names } from '../text/names.js';
+} from '../text/edits.ts';
+import { Names } from '../text/names.ts';
 import {
   canRunInFinally,
   endOfRelease,
@@ -44,7 +44,7 @@ import {
   listCallsTo,
   namesDeclaredBy,
   mayKeepForLaterRequest,
-} from './work.js';
+} from './work.ts';
 
 const partsOf = (release: Node): Node[] => [...new Set([release, endOfRelease(release)])];
 const codeOf = (release: Node): string =>

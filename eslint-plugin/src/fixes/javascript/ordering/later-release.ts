@@ -1,12 +1,12 @@
 /** Tells a release that ends the work of a function from one that a `finally` in that function would send too early. */
 import { alwaysExits, ancestorsInFunction, contains } from 'lockproof-engine/syntax';
-import { outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { statementsAfter } from '../../../semantic/syntax/statements.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { isScript } from '../../../workspace/languages.js';
+import { outcomeAt } from '../../../semantic/flow/reply-uses.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { statementsAfter } from '../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { isScript } from '../../../workspace/languages.ts';
 
 /** True if the function that acquires may return with its lock after a success. */
 export function isReleasedLater(acquire: Node | undefined, release: Node | null | undefined): boolean {

@@ -1,11 +1,11 @@
 /** Swaps a release with the commit that directly follows it, or a transaction with the lock call that is its whole body. */
 import { contains } from 'lockproof-engine/syntax';
-import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
-import { nextStatement, onlyStatementOf, statementOf } from '../../../semantic/syntax/statements.js';
-import type { Node, Range, TSESTree } from '../../../support/types.js';
-import { tag, type Draft, type DraftEdit } from '../../plan/draft.js';
-import type { FixRequest } from '../../request.js';
-import { namesDeclaredBy } from './work.js';
+import { nodesOfType, sourceOf } from '../../../semantic/sources.ts';
+import { nextStatement, onlyStatementOf, statementOf } from '../../../semantic/syntax/statements.ts';
+import type { Node, Range, TSESTree } from '../../../support/types.ts';
+import { tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import type { FixRequest } from '../../request.ts';
+import { namesDeclaredBy } from './work.ts';
 
 export function releaseAfterCommit({ node, finding }: FixRequest): Draft | null {
   const commit = finding?.details?.counterpart;

@@ -1,15 +1,15 @@
 /** Wraps the work between an acquire and its release in `try`, and the release in `finally`. */
 import { contains, isFinallyBlock, isJump } from 'lockproof-engine/syntax';
-import { isLogStatement } from '../../../project/description/uses/check-branches.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import type { Node, TSESTree } from '../../../support/types.js';
-import { tag, type Draft, type DraftEdit } from '../../plan/draft.js';
-import type { FixRequest } from '../../request.js';
-import { startWithComments } from '../import/header.js';
-import { lines, openBlockAt, replaceRange } from '../text/edits.js';
-import { joinReleases } from './join-releases.js';
+import { isLogStatement } from '../../../project/description/uses/check-branches.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
+import type { Node, TSESTree } from '../../../support/types.ts';
+import { tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import type { FixRequest } from '../../request.ts';
+import { startWithComments } from '../import/header.ts';
+import { lines, openBlockAt, replaceRange } from '../text/edits.ts';
+import { joinReleases } from './join-releases.ts';
 import {
   canRunInFinally,
   endOfRelease,
@@ -18,7 +18,7 @@ import {
   namesDeclaredBy,
   mayKeepForLaterRequest,
   onlyReleases,
-} from './work.js';
+} from './work.ts';
 
 export function releaseInFinally(request: FixRequest): Draft | null {
   const edits = wrapOnlyRelease(request) ?? joinReleases(request);

@@ -1,20 +1,20 @@
 /** Finds where the work of a request begins, and whether a `finally` may end its lock. */
 import { alwaysExits, ancestorsOf, contains, isJump, isLoop } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../../locks/index.js';
-import { descriptionOf } from '../../../project/description/lock.js';
-import { isPaired, withCallers, type Site } from '../../../project/description/sites/index.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { listPatterns } from '../../../project/key-search/spellings.js';
-import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { isInvocation } from '../../../semantic/syntax/functions.js';
-import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.js';
-import { statementOf, statementsAfter } from '../../../semantic/syntax/statements.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { unlessDeclined } from '../../plan/draft.js';
+import type { FileLock } from '../../../locks/index.ts';
+import { descriptionOf } from '../../../project/description/lock.ts';
+import { isPaired, withCallers, type Site } from '../../../project/description/sites/index.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { listPatterns } from '../../../project/key-search/spellings.ts';
+import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { isInvocation } from '../../../semantic/syntax/functions.ts';
+import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.ts';
+import { statementOf, statementsAfter } from '../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { unlessDeclined } from '../../plan/draft.ts';
 
 /** The names that refer to the variables which these statements declare. */
 export const namesDeclaredBy = (statements: readonly Node[]): Node[] =>

@@ -10,42 +10,42 @@
  *     await free(hold.seatId);               await free(hold.seatId, hold.userId);
  */
 import { contains } from 'lockproof-engine/syntax';
-import { followsFromKey } from '../../../project/description/uses/key-operands.js';
-import type { FileLock } from '../../../locks/index.js';
-import { describeFromUses, descriptionOf, type LockDescription } from '../../../project/description/lock.js';
+import { followsFromKey } from '../../../project/description/uses/key-operands.ts';
+import type { FileLock } from '../../../locks/index.ts';
+import { describeFromUses, descriptionOf, type LockDescription } from '../../../project/description/lock.ts';
 import {
   holdsOnEveryPath,
   isAcquire,
   isPaired,
   withCallers,
   type Site,
-} from '../../../project/description/sites/index.js';
-import { leadsBack } from '../../../project/description/sites/requests.js';
-import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.js';
-import { mayConvertValue, serialisedOperandOf } from '../../../project/description/uses/generic-wrappers.js';
-import { findUses, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { lifetimeOf } from '../../../project/helpers/token-callers.js';
-import { rootOf } from '../../../semantic/syntax/ast.js';
-import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
-import { inputOf } from '../../../semantic/syntax/inputs.js';
-import { findTokenBranch } from '../../../semantic/redis/optional-token.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { fileOf, isTypeScript } from '../../../semantic/sources.js';
-import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
-import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import { weighUses } from '../../plan/concerns.js';
-import { catchObstacle, caveatAt, unlessDeclined, type Candidate, type Draft } from '../../plan/draft.js';
-import { makeAtomic } from '../command/make-atomic.js';
-import { existingRef, stringRef } from '../command/token-ref.js';
-import { checkSignatures } from '../token/signature.js';
-import { listCaveats } from '../token/caveats.js';
-import { listSignatureChanges, matchMove, type TokenSource } from '../token/move/match.js';
-import { matchRequiredWidening } from '../token/move/required.js';
-import type { Widening } from '../token/move/widening.js';
-import { writeMove } from '../token/move/write.js';
-import { findOwnerOfInstance } from './instance.js';
+} from '../../../project/description/sites/index.ts';
+import { leadsBack } from '../../../project/description/sites/requests.ts';
+import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.ts';
+import { mayConvertValue, serialisedOperandOf } from '../../../project/description/uses/generic-wrappers.ts';
+import { findUses, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { lifetimeOf } from '../../../project/helpers/token-callers.ts';
+import { rootOf } from '../../../semantic/syntax/ast.ts';
+import { activationOf, asParameter } from '../../../semantic/syntax/functions.ts';
+import { inputOf } from '../../../semantic/syntax/inputs.ts';
+import { findTokenBranch } from '../../../semantic/redis/optional-token.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { fileOf, isTypeScript } from '../../../semantic/sources.ts';
+import { hasType, mayHaveType } from '../../../semantic/types/infer.ts';
+import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import { weighUses } from '../../plan/concerns.ts';
+import { catchObstacle, caveatAt, unlessDeclined, type Candidate, type Draft } from '../../plan/draft.ts';
+import { makeAtomic } from '../command/make-atomic.ts';
+import { existingRef, stringRef } from '../command/token-ref.ts';
+import { checkSignatures } from '../token/signature.ts';
+import { listCaveats } from '../token/caveats.ts';
+import { listSignatureChanges, matchMove, type TokenSource } from '../token/move/match.ts';
+import { matchRequiredWidening } from '../token/move/required.ts';
+import type { Widening } from '../token/move/widening.ts';
+import { writeMove } from '../token/move/write.ts';
+import { findOwnerOfInstance } from './instance.ts';
 import {
   findNamesake,
   findOwnerOfRequest,
@@ -53,7 +53,7 @@ import {
   listRecords,
   nameOwner,
   type Owner,
-} from './value.js';
+} from './value.ts';
 
 /** How the owner gets to a command. */
 interface Route {

@@ -1,6 +1,6 @@
 /** Finds the id that an object or a module stores in all of its acquires, such as that of a leader's process. */
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
-import type { LockDescription } from '../../../project/description/lock.js';
+import type { LockDescription } from '../../../project/description/lock.ts';
 import {
   holdsOnEveryPath,
   isAcquire,
@@ -8,22 +8,22 @@ import {
   listAcquiring,
   withCallers,
   type Site,
-} from '../../../project/description/sites/index.js';
-import { findHoldingInstance, isValueOfInstance } from '../../../project/description/sites/instance.js';
-import { isRecursive } from '../../../project/description/sites/requests.js';
-import { isShutdownHook } from '../../../project/description/sites/shutdown.js';
-import { isSharedState } from '../../../project/description/sites/shared-state.js';
-import type { JavaScriptUse, KeyUses } from '../../../project/description/uses/index.js';
-import { storedIn } from '../../../semantic/resolution/members.js';
-import { fileOf, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
-import { classOf, functionOf, isCallOf, isOfThis, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
-import { bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
-import { inputOf } from '../../../semantic/syntax/inputs.js';
-import type { Node } from '../../../support/types.js';
-import { namesSameAt } from '../text/names.js';
-import { takesOver } from '../token/selection.js';
-import { findOwnerOfRequest, isAlwaysPaired, storedAt, type Owner } from './value.js';
+} from '../../../project/description/sites/index.ts';
+import { findHoldingInstance, isValueOfInstance } from '../../../project/description/sites/instance.ts';
+import { isRecursive } from '../../../project/description/sites/requests.ts';
+import { isShutdownHook } from '../../../project/description/sites/shutdown.ts';
+import { isSharedState } from '../../../project/description/sites/shared-state.ts';
+import type { JavaScriptUse, KeyUses } from '../../../project/description/uses/index.ts';
+import { storedIn } from '../../../semantic/resolution/members.ts';
+import { fileOf, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { classOf, functionOf, isCallOf, isOfThis, rootOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { activationOf, asParameter } from '../../../semantic/syntax/functions.ts';
+import { bindingOf, writesOf } from '../../../semantic/syntax/variables.ts';
+import { inputOf } from '../../../semantic/syntax/inputs.ts';
+import type { Node } from '../../../support/types.ts';
+import { namesSameAt } from '../text/names.ts';
+import { takesOver } from '../token/selection.ts';
+import { findOwnerOfRequest, isAlwaysPaired, storedAt, type Owner } from './value.ts';
 
 interface OwnerOfInstance extends Owner {
   /** False for a release that may run in another process, or may mean to clear the key. */

@@ -8,7 +8,7 @@
  */
 import { isOwnerName } from 'lockproof-engine';
 import { lastName } from 'lockproof-engine/syntax';
-import type { LockDescription } from '../../../project/description/lock.js';
+import type { LockDescription } from '../../../project/description/lock.ts';
 import {
   evaluateAt,
   holdsOnEveryPath,
@@ -16,14 +16,14 @@ import {
   listAcquiring,
   withCallers,
   type Site,
-} from '../../../project/description/sites/index.js';
-import { isMeantToForce } from '../../../project/helpers/fallback-users.js';
-import { rootOf } from '../../../semantic/syntax/ast.js';
-import { inputOf } from '../../../semantic/syntax/inputs.js';
-import { textOf } from '../../../semantic/sources.js';
-import type { Part } from '../../../semantic/strings/evaluate.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
+} from '../../../project/description/sites/index.ts';
+import { isMeantToForce } from '../../../project/helpers/fallback-users.ts';
+import { rootOf } from '../../../semantic/syntax/ast.ts';
+import { inputOf } from '../../../semantic/syntax/inputs.ts';
+import { textOf } from '../../../semantic/sources.ts';
+import type { Part } from '../../../semantic/strings/evaluate.ts';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
 
 /** The input of its function that a part comes from, such as `0.user.id`. Null for any other value. */
 function originOfPart(part: Part): string | null {

@@ -1,6 +1,6 @@
 /** Finds the expression with which a release or renewal can name the owner that the acquire has stored. */
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import type { LockDescription } from '../../../project/description/lock.js';
+import type { LockDescription } from '../../../project/description/lock.ts';
 import {
   evaluateAt,
   isAcquire,
@@ -9,23 +9,23 @@ import {
   storesValue,
   withCallers,
   type Site,
-} from '../../../project/description/sites/index.js';
-import { keyAt } from '../../../project/description/sites/same-key.js';
-import { isSharedState } from '../../../project/description/sites/shared-state.js';
-import { functionOf, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, findLoopList, parametersOf } from '../../../semantic/syntax/functions.js';
-import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
-import { mayHaveType } from '../../../semantic/types/infer.js';
-import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { convertedBy } from '../command/operands.js';
-import { namesSameAt } from '../text/names.js';
-import { readsClockOrChance } from '../token/plan.js';
-import { isGivenAsOwner } from './origin.js';
+} from '../../../project/description/sites/index.ts';
+import { keyAt } from '../../../project/description/sites/same-key.ts';
+import { isSharedState } from '../../../project/description/sites/shared-state.ts';
+import { functionOf, rootOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.ts';
+import { activationOf, findLoopList, parametersOf } from '../../../semantic/syntax/functions.ts';
+import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { fileOf, nodesIn, textOf } from '../../../semantic/sources.ts';
+import { mayHaveType } from '../../../semantic/types/infer.ts';
+import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { convertedBy } from '../command/operands.ts';
+import { namesSameAt } from '../text/names.ts';
+import { readsClockOrChance } from '../token/plan.ts';
+import { isGivenAsOwner } from './origin.ts';
 
 export interface Owner {
   readonly value: Node;

@@ -6,16 +6,16 @@
  *                                     await save(result);
  */
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
-import { listPathIn } from '../ordering/work.js';
-import type { LateWrite } from '../../../locks/work/outline.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { conditionsOf } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import { listPathIn } from '../ordering/work.ts';
+import type { LateWrite } from '../../../locks/work/outline.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { conditionsOf } from '../../../semantic/flow/reply-uses.ts';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
 import {
   declareBefore,
   indent,
@@ -24,8 +24,8 @@ import {
   lines,
   replaceRange,
   withParentheses,
-} from '../text/edits.js';
-import type { Names } from '../text/names.js';
+} from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
 
 export interface CheckSite {
   /** A statement, or the body of an arrow function. */

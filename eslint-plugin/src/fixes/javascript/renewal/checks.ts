@@ -3,23 +3,23 @@
  * `units.ts` says which write is the first, and `error-path.ts` where a check may throw. Every other write keeps its finding.
  */
 import { ancestorsOf } from 'lockproof-engine/syntax';
-import { listLateWrites, listUnreportedWork, type WorkSection } from '../../../locks/work/index.js';
-import type { LateWrite, Outline, WorkCall } from '../../../locks/work/outline.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { fileOf, spanOf } from '../../../semantic/sources.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.js';
-import type { Names } from '../text/names.js';
-import { matchCheckBefore, waitsBetween, writeCheck, type CheckSite } from './check-site.js';
-import { ErrorPath } from './error-path.js';
+import { listLateWrites, listUnreportedWork, type WorkSection } from '../../../locks/work/index.ts';
+import type { LateWrite, Outline, WorkCall } from '../../../locks/work/outline.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { fileOf, spanOf } from '../../../semantic/sources.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.ts';
+import type { Names } from '../text/names.ts';
+import { matchCheckBefore, waitsBetween, writeCheck, type CheckSite } from './check-site.ts';
+import { ErrorPath } from './error-path.ts';
 import {
   matchLeaseParameter,
   writeLeaseArgument,
   writeLeaseParameter,
   type LeaseName,
   type LeaseParameter,
-} from './lease-parameter.js';
-import { WriteOrder } from './units.js';
+} from './lease-parameter.ts';
+import { WriteOrder } from './units.ts';
 
 /** The edits of one function. */
 interface FunctionChecks {

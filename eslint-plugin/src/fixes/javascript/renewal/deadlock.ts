@@ -1,12 +1,12 @@
 /** Work that waits without a limit for a lock that it holds goes on once the TTL has passed. With a renewing lease it never would. */
 import { ancestorsOf, functionName, isJump, isLoop } from 'lockproof-engine/syntax';
-import { findConsumer, listFunctions } from '../../../locks/work/calls.js';
-import { listOutlines, type WorkSection } from '../../../locks/work/index.js';
-import { calleeName, functionOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, nodesOfType } from '../../../semantic/sources.js';
-import { once } from '../../../support/once.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import { findConsumer, listFunctions } from '../../../locks/work/calls.ts';
+import { listOutlines, type WorkSection } from '../../../locks/work/index.ts';
+import { calleeName, functionOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.ts';
+import { nodesIn, nodesOfType } from '../../../semantic/sources.ts';
+import { once } from '../../../support/once.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
 
 /** How many helpers may lie between the work and the acquire. */
 const MAX_DEPTH = 3;

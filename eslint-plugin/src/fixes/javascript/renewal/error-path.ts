@@ -23,24 +23,24 @@ import {
   isListMethod,
   mayHaveEffect,
   type Call,
-} from '../../../locks/work/calls.js';
-import type { WorkSection } from '../../../locks/work/index.js';
-import type { Outline } from '../../../locks/work/outline.js';
-import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { isCollection } from '../../../semantic/redis/clients.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { chainedCall } from '../../../semantic/syntax/functions.js';
-import { FILE } from '../../../semantic/reach.js';
-import { nodesIn, spanOf } from '../../../semantic/sources.js';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import { catchObstacle, Obstacle } from '../../plan/draft.js';
+} from '../../../locks/work/calls.ts';
+import type { WorkSection } from '../../../locks/work/index.ts';
+import type { Outline } from '../../../locks/work/outline.ts';
+import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { isCollection } from '../../../semantic/redis/clients.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { chainedCall } from '../../../semantic/syntax/functions.ts';
+import { FILE } from '../../../semantic/reach.ts';
+import { nodesIn, spanOf } from '../../../semantic/sources.ts';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
+import { catchObstacle, Obstacle } from '../../plan/draft.ts';
 import {
   followRejection,
   followThrow,
   listTriesAround,
   type ErrorStop,
-} from '../../../project/description/errors.js';
-import { isConditionalIn } from './check-site.js';
+} from '../../../project/description/errors.ts';
+import { isConditionalIn } from './check-site.ts';
 
 /** The way of an error out of one function of the work. Each method returns what stands in that way, or null. */
 export class ErrorPath {

@@ -7,18 +7,18 @@
  */
 import type { TokenHolder } from 'lockproof-engine';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { functionOf, isClass, objectProperty } from '../../../semantic/syntax/ast.js';
-import { signaturesOf, supertypesOf } from '../../../semantic/types/contracts.js';
-import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { patternOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { findOwnShape, type Shape } from '../../../project/description/shapes.js';
+import { functionOf, isClass, objectProperty } from '../../../semantic/syntax/ast.ts';
+import { signaturesOf, supertypesOf } from '../../../semantic/types/contracts.ts';
+import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { patternOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { outcomeAt } from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import { findOwnShape, type Shape } from '../../../project/description/shapes.ts';
 import {
   append,
   block,
@@ -28,10 +28,10 @@ import {
   lines,
   prepend,
   replaceRange,
-} from '../text/edits.js';
-import type { Names } from '../text/names.js';
-import { OPTION } from '../token/move/widening.js';
-import { addTokenMember } from '../token/move/write.js';
+} from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
+import { OPTION } from '../token/move/widening.ts';
+import { addTokenMember } from '../token/move/write.ts';
 
 type Field = TSESTree.PropertyDefinition | TSESTree.TSParameterProperty;
 

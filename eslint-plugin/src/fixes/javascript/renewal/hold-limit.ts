@@ -4,15 +4,15 @@
  *     { ttlMs: TTL_MS, renew: true, maxHoldMs: 10 * TTL_MS }
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { WorkSection } from '../../../locks/work/index.js';
-import { calledOn, propertyValue, unwrap } from '../../../semantic/syntax/ast.js';
-import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { findFile, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { operandText } from '../text/edits.js';
-import { isReadableAt, liftToOwner } from './operands.js';
+import type { WorkSection } from '../../../locks/work/index.ts';
+import { calledOn, propertyValue, unwrap } from '../../../semantic/syntax/ast.ts';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
+import { findFile, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { operandText } from '../text/edits.ts';
+import { isReadableAt, liftToOwner } from './operands.ts';
 
 /** Long enough for work that is merely slow. */
 const TTLS_PER_HOLD = 10;

@@ -1,9 +1,9 @@
 /** The renewal fix: a second pass over a lock that has its token. It renews the lease during the work, and checks it before the first write. */
 import { contains } from 'lockproof-engine/syntax';
-import { describeSection, listUnreportedSections, type WorkSection } from '../../../locks/work/index.js';
-import { findFailoverClient } from '../../../project/description/premises/client.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { mayImportRuntime } from '../../manifest.js';
+import { describeSection, listUnreportedSections, type WorkSection } from '../../../locks/work/index.ts';
+import { findFailoverClient } from '../../../project/description/premises/client.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { mayImportRuntime } from '../../manifest.ts';
 import {
   catchObstacle,
   decline,
@@ -14,15 +14,15 @@ import {
   type Caveat,
   type Draft,
   type DraftEdit,
-} from '../../plan/draft.js';
-import type { FixRequest } from '../../request.js';
-import { Names } from '../text/names.js';
-import { hasEdits, matchChecks, writeChecks, type Checks } from './checks.js';
-import { findNestedWait } from './deadlock.js';
-import { swapInLease, swapInWithLock } from './inline-lock.js';
-import { keepLease } from './kept-lease.js';
-import { matchLeaseVariable, turnOnRenewal } from './runtime-lease.js';
-import { verifyRenewal } from './verify.js';
+} from '../../plan/draft.ts';
+import type { FixRequest } from '../../request.ts';
+import { Names } from '../text/names.ts';
+import { hasEdits, matchChecks, writeChecks, type Checks } from './checks.ts';
+import { findNestedWait } from './deadlock.ts';
+import { swapInLease, swapInWithLock } from './inline-lock.ts';
+import { keepLease } from './kept-lease.ts';
+import { matchLeaseVariable, turnOnRenewal } from './runtime-lease.ts';
+import { verifyRenewal } from './verify.ts';
 
 /** Lazily, best first. Empty for the message of another rule. */
 export function* listRenewals(request: FixRequest): Generator<Candidate> {

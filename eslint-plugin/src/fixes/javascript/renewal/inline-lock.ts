@@ -7,16 +7,16 @@
  *     if (!lease) return;
  */
 import { contains } from 'lockproof-engine/syntax';
-import type { WorkSection } from '../../../locks/work/index.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { addCaveats, tag, type Draft } from '../../plan/draft.js';
-import { mayThrowUnhandled } from '../../../project/description/errors.js';
-import { mayReplaceClient } from '../tests/index.js';
-import { removeNotesOfSet } from '../text/comments.js';
-import { swapInRuntime } from '../token/index.js';
-import { carryInLease, wrapInWithLock } from '../token/lease.js';
-import { writeChecks, type Checks } from './checks.js';
-import { writeHoldLimit } from './hold-limit.js';
+import type { WorkSection } from '../../../locks/work/index.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { addCaveats, tag, type Draft } from '../../plan/draft.ts';
+import { mayThrowUnhandled } from '../../../project/description/errors.ts';
+import { mayReplaceClient } from '../tests/index.ts';
+import { removeNotesOfSet } from '../text/comments.ts';
+import { swapInRuntime } from '../token/index.ts';
+import { carryInLease, wrapInWithLock } from '../token/lease.ts';
+import { writeChecks, type Checks } from './checks.ts';
+import { writeHoldLimit } from './hold-limit.ts';
 
 const isPresentAt = (): boolean => true;
 

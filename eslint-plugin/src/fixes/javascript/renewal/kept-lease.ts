@@ -9,22 +9,22 @@
  */
 import { comparesToken, hasRandomToken } from 'lockproof-engine';
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
-import { listResultVariables, type WorkSection } from '../../../locks/work/index.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { conditionsOf, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript } from '../../../semantic/sources.js';
-import { firstCommonStatement, statementsIn } from '../../../semantic/syntax/statements.js';
-import { readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { insertBefore, writeCall } from '../text/edits.js';
-import type { Names } from '../text/names.js';
-import { findInsertionPlace, insertStatement } from './check-site.js';
-import { writeChecks, type Checks } from './checks.js';
-import { writeHoldLimit } from './hold-limit.js';
-import { matchWrap, writeWrap, type Wrap } from './section.js';
-import { nameKey, nameToken } from './token-name.js';
-import { trackSet } from './tracked-set.js';
+import { listResultVariables, type WorkSection } from '../../../locks/work/index.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { conditionsOf, testsOf } from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript } from '../../../semantic/sources.ts';
+import { firstCommonStatement, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { readsOf } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { decline, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { insertBefore, writeCall } from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
+import { findInsertionPlace, insertStatement } from './check-site.ts';
+import { writeChecks, type Checks } from './checks.ts';
+import { writeHoldLimit } from './hold-limit.ts';
+import { matchWrap, writeWrap, type Wrap } from './section.ts';
+import { nameKey, nameToken } from './token-name.ts';
+import { trackSet } from './tracked-set.ts';
 
 /** Where the renewal runs. */
 interface Extent {

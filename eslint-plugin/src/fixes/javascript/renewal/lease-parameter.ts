@@ -5,9 +5,9 @@
  *     exclusively(key, () => …)       exclusively(key, (lease) => …)
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { familyOf, rivalsOf } from '../../../project/description/sites/callers.js';
-import { unwrap } from '../../../semantic/syntax/ast.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { familyOf, rivalsOf } from '../../../project/description/sites/callers.ts';
+import { unwrap } from '../../../semantic/syntax/ast.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
 import {
   asParameter,
   hasSpreadArgument,
@@ -15,16 +15,16 @@ import {
   isOptional,
   parametersOf,
   patternOf,
-} from '../../../semantic/syntax/functions.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { fileOf, isTypeScript } from '../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { findOtherDeclaration, takesAnyCount } from '../../../project/description/premises/dependents.js';
-import { insertParameter } from '../text/parameters.js';
-import { insertArgument } from '../text/edits.js';
-import type { Names } from '../text/names.js';
+} from '../../../semantic/syntax/functions.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { fileOf, isTypeScript } from '../../../semantic/sources.ts';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import { findOtherDeclaration, takesAnyCount } from '../../../project/description/premises/dependents.ts';
+import { insertParameter } from '../text/parameters.ts';
+import { insertArgument } from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
 
 export type LeaseParameter =
   /** The function has one already, for another caller. */

@@ -1,11 +1,11 @@
 /** Which operands of a lock's acquire the work's function can name again. */
 import { contains } from 'lockproof-engine/syntax';
-import type { WorkSection } from '../../../locks/work/index.js';
-import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import { isInvocation } from '../../../semantic/syntax/functions.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { variableNamed, variablesIn } from '../../../semantic/syntax/variables.js';
-import type { Node, Variable } from '../../../support/types.js';
+import type { WorkSection } from '../../../locks/work/index.ts';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.ts';
+import { isInvocation } from '../../../semantic/syntax/functions.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { variableNamed, variablesIn } from '../../../semantic/syntax/variables.ts';
+import type { Node, Variable } from '../../../support/types.ts';
 
 /** An operand of the acquiring command, as the work's function writes it. Null unless each helper passes it on unchanged. */
 export function liftToOwner({ key, acquire }: WorkSection, operand: Node | undefined): Node | null {

@@ -6,23 +6,23 @@
  *     await tryAcquireLease(redis, key, { ttlMs, renew: true, maxHoldMs: 10 * ttlMs });
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
-import type { WorkSection } from '../../../locks/work/index.js';
-import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { commandAt, hasNodeOfType } from '../../../semantic/sources.js';
-import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import { isReassigned } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
-import { append, insertIntoList, lines } from '../text/edits.js';
-import type { Names } from '../text/names.js';
-import { writeChecks, type Checks } from './checks.js';
-import { listExits } from './deadlock.js';
-import { writeHoldLimit } from './hold-limit.js';
-import type { LeaseName } from './lease-parameter.js';
-import { matchWrap, writeWrap, type Wrap } from './section.js';
+import type { WorkSection } from '../../../locks/work/index.ts';
+import { calleeName, functionOf } from '../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/flow/reply-uses.ts';
+import { commandAt, hasNodeOfType } from '../../../semantic/sources.ts';
+import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { isReassigned } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { append, insertIntoList, lines } from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
+import { writeChecks, type Checks } from './checks.ts';
+import { listExits } from './deadlock.ts';
+import { writeHoldLimit } from './hold-limit.ts';
+import type { LeaseName } from './lease-parameter.ts';
+import { matchWrap, writeWrap, type Wrap } from './section.ts';
 
 /** @param call an acquire of the runtime, or `keepLease` */
 export function matchLeaseVariable(call: CallExpression): LeaseName | null {

@@ -1,13 +1,13 @@
 /** Ends a renewal in a `finally`, since a lease that renews for ever would block its key. The TTL then ends the lock as it did before. */
 import { contains } from 'lockproof-engine/syntax';
-import { sourceOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import type { Node } from '../../../support/types.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
-import { startWithComments } from '../import/header.js';
-import { namesDeclaredBy } from '../ordering/work.js';
-import { append, block, insertAfter, insertAt, lines } from '../text/edits.js';
-import { indentWithEdits } from '../text/indent.js';
+import { sourceOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import type { Node } from '../../../support/types.ts';
+import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { startWithComments } from '../import/header.ts';
+import { namesDeclaredBy } from '../ordering/work.ts';
+import { append, block, insertAfter, insertAt, lines } from '../text/edits.ts';
+import { indentWithEdits } from '../text/indent.ts';
 
 /** Consecutive statements that get a new `finally`. */
 export interface Wrap {

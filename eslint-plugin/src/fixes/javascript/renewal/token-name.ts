@@ -7,20 +7,20 @@ import {
   type TokenHolder,
 } from 'lockproof-engine';
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import type { WorkSection } from '../../../locks/work/index.js';
-import { calledOn, functionOf, objectProperty, unwrap } from '../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { resultsOf } from '../../../semantic/syntax/functions.js';
-import { holderOf, outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, nodesIn } from '../../../semantic/sources.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf } from '../../../semantic/syntax/variables.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
-import { findOwnShape, type Shape } from '../../../project/description/shapes.js';
-import { insertIntoList, operandText } from '../text/edits.js';
-import type { Names } from '../text/names.js';
+import type { WorkSection } from '../../../locks/work/index.ts';
+import { calledOn, functionOf, objectProperty, unwrap } from '../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { resultsOf } from '../../../semantic/syntax/functions.ts';
+import { holderOf, outcomeAt } from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, nodesIn } from '../../../semantic/sources.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { bindingOf } from '../../../semantic/syntax/variables.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { findOwnShape, type Shape } from '../../../project/description/shapes.ts';
+import { insertIntoList, operandText } from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
 import {
   hidesField,
   listHandles,
@@ -29,9 +29,9 @@ import {
   matchHandleField,
   type Exposure,
   type TokenVariable,
-} from './hidden-token.js';
-import { isReadableAt, liftToOwner } from './operands.js';
-import { matchLeaseVariable } from './runtime-lease.js';
+} from './hidden-token.ts';
+import { isReadableAt, liftToOwner } from './operands.ts';
+import { matchLeaseVariable } from './runtime-lease.ts';
 
 interface TokenName {
   /** The token or key itself, the object that has it, or the pattern that takes that object apart. */

@@ -7,20 +7,20 @@
  */
 import { SHORTEST_TTL_MS } from 'lockproof-engine';
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
-import type { WorkSection } from '../../../locks/work/index.js';
-import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { isTrackLeaseCall } from '../../../semantic/redis/runtime-calls.js';
-import { findFile, hasNodeOfType, nodesIn, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import type { Node } from '../../../support/types.js';
-import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
-import { identifyClient } from '../command/client.js';
-import { ttlOf } from '../command/operands.js';
-import { findClientDoubts } from '../tests/index.js';
-import { insertAfter, lines, replaceRange, withParentheses, writeCall } from '../text/edits.js';
-import type { Names } from '../text/names.js';
-import { addBraces, findInsertionPlace, insertStatement, isConditionalIn } from './check-site.js';
+import type { WorkSection } from '../../../locks/work/index.ts';
+import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { isTrackLeaseCall } from '../../../semantic/redis/runtime-calls.ts';
+import { findFile, hasNodeOfType, nodesIn, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import type { Node } from '../../../support/types.ts';
+import { decline, type Caveat, type DraftEdit } from '../../plan/draft.ts';
+import { identifyClient } from '../command/client.ts';
+import { ttlOf } from '../command/operands.ts';
+import { findClientDoubts } from '../tests/index.ts';
+import { insertAfter, lines, replaceRange, withParentheses, writeCall } from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
+import { addBraces, findInsertionPlace, insertStatement, isConditionalIn } from './check-site.ts';
 
 interface TrackedSet {
   readonly key: Node;

@@ -11,14 +11,14 @@
  * A write through the handle of a transaction does not count within its callback, because the error rolls it back.
  */
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
-import { onlyBegins } from '../../../locks/work/calls.js';
-import { listOutlines } from '../../../locks/work/index.js';
-import type { Outline } from '../../../locks/work/outline.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { runFlow } from '../../../semantic/flow/forward.js';
-import { isInTryHandler, isInvocation } from '../../../semantic/syntax/functions.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
+import { onlyBegins } from '../../../locks/work/calls.ts';
+import { listOutlines } from '../../../locks/work/index.ts';
+import type { Outline } from '../../../locks/work/outline.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { runFlow } from '../../../semantic/flow/forward.ts';
+import { isInTryHandler, isInvocation } from '../../../semantic/syntax/functions.ts';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
 
 /** The order of the writes in one function of the work. */
 export class WriteOrder {

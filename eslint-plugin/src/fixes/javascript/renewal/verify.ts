@@ -1,9 +1,9 @@
 /** Has the engine run a renewal fix with a lost lease. */
 import { findRenewalFault, type FixVerifier, type HeldKey } from 'lockproof-engine';
-import { findFile } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { Obstacle } from '../../plan/draft.js';
-import { spanBeforeFix } from '../../plan/verify.js';
+import { findFile } from '../../../semantic/sources.ts';
+import type { Node } from '../../../support/types.ts';
+import { Obstacle } from '../../plan/draft.ts';
+import { spanBeforeFix } from '../../plan/verify.ts';
 
 /** Null if the fixed lock renews, and a lost lease stops each of the checked writes. */
 export function verifyRenewal(

@@ -5,19 +5,19 @@
  *     + answerLockScripts(redis);
  */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, isCallOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { resultsOf } from '../../../semantic/syntax/functions.js';
-import { FILE } from '../../../semantic/reach.js';
-import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/syntax/statements.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { readsOfName, variableNamed } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { isObject } from '../../../workspace/json.js';
-import { manifestsAbove, RUNTIME } from '../../../workspace/manifests.js';
-import { mayImportRuntime } from '../../manifest.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import { calledOn, calleeName, isCallOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { resultsOf } from '../../../semantic/syntax/functions.ts';
+import { FILE } from '../../../semantic/reach.ts';
+import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { readsOfName, variableNamed } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { isObject } from '../../../workspace/json.ts';
+import { manifestsAbove, RUNTIME } from '../../../workspace/manifests.ts';
+import { mayImportRuntime } from '../../manifest.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
 import {
   append,
   declareBefore,
@@ -27,13 +27,13 @@ import {
   prepend,
   replaceRange,
   stringLiteral,
-} from '../text/edits.js';
-import { Names, type Declaration } from '../text/names.js';
-import type { ChangedUse } from './change.js';
-import { callsIn } from '../../../project/description/tests/frameworks.js';
-import type { GeneratedVariable } from './generated-variable.js';
-import { listStubUses, siblingOf, type Member } from '../../../project/description/tests/stubs.js';
-import { isEntry, isUsedByApplication, listSetups } from '../../../project/description/tests/test-files.js';
+} from '../text/edits.ts';
+import { Names, type Declaration } from '../text/names.ts';
+import type { ChangedUse } from './change.ts';
+import { callsIn } from '../../../project/description/tests/frameworks.ts';
+import type { GeneratedVariable } from './generated-variable.ts';
+import { listStubUses, siblingOf, type Member } from '../../../project/description/tests/stubs.ts';
+import { isEntry, isUsedByApplication, listSetups } from '../../../project/description/tests/test-files.ts';
 
 export const HELPER = 'answerLockScripts';
 const SOURCE = `${RUNTIME}/testing`;

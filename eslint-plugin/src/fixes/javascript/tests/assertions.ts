@@ -6,28 +6,28 @@
  *     expect(gate.unlock).not.toHaveBeenCalledWith(key)       →  that assertion, and one with the token
  */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { isCallOf, rootOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { invocationOf } from '../../../semantic/syntax/functions.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { constantTextOf, evaluateString } from '../../../semantic/strings/evaluate.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { escapeRegExp } from '../../../support/regexp.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import type { Caveat, DraftEdit } from '../../plan/draft.js';
-import { editRange, insertAfter, insertArgument, replace } from '../text/edits.js';
-import type { ChangedUse, MovedCall } from './change.js';
-import { expectsOtherConstant } from '../../../project/description/tests/expectations.js';
-import { callsIn } from '../../../project/description/tests/frameworks.js';
-import { mayRun } from '../../../project/description/tests/runs.js';
+import { isCallOf, rootOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { invocationOf } from '../../../semantic/syntax/functions.ts';
+import { nodesIn, spanOf, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { constantTextOf, evaluateString } from '../../../semantic/strings/evaluate.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { escapeRegExp } from '../../../support/regexp.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import type { Caveat, DraftEdit } from '../../plan/draft.ts';
+import { editRange, insertAfter, insertArgument, replace } from '../text/edits.ts';
+import type { ChangedUse, MovedCall } from './change.ts';
+import { expectsOtherConstant } from '../../../project/description/tests/expectations.ts';
+import { callsIn } from '../../../project/description/tests/frameworks.ts';
+import { mayRun } from '../../../project/description/tests/runs.ts';
 import {
   expectedArguments,
   listStubUses,
   mayReadArgument,
   stubNamesOf,
   type StubUse,
-} from '../../../project/description/tests/stubs.js';
-import type { Suite } from '../../../project/description/tests/suite.js';
+} from '../../../project/description/tests/stubs.ts';
+import type { Suite } from '../../../project/description/tests/suite.ts';
 
 export const ANY_TOKEN = 'expect.any(String)';
 

@@ -1,29 +1,29 @@
 /** Selects the tests that are worth parsing for a change: a large project has thousands, and few of them have a double. */
-import { defineSearch } from '../../../semantic/searches.js';
-import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.js';
-import { escapeRegExp } from '../../../support/regexp.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { foldersAbove } from '../../../workspace/files.js';
-import type { TextFilter } from '../../../workspace/source-index.js';
-import { defineFact, defineFacts, matching } from '../../../workspace/text-facts.js';
-import type { Caveat } from '../../plan/draft.js';
-import { findGeneratedDouble, mocksCrypto } from '../../../project/description/tests/doubles.js';
-import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.js';
-import { isUse, sharedFactoryOf } from '../../../project/description/tests/shared-factories.js';
+import { defineSearch } from '../../../semantic/searches.ts';
+import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.ts';
+import { escapeRegExp } from '../../../support/regexp.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { foldersAbove } from '../../../workspace/files.ts';
+import type { TextFilter } from '../../../workspace/source-index.ts';
+import { defineFact, defineFacts, matching } from '../../../workspace/text-facts.ts';
+import type { Caveat } from '../../plan/draft.ts';
+import { findGeneratedDouble, mocksCrypto } from '../../../project/description/tests/doubles.ts';
+import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.ts';
+import { isUse, sharedFactoryOf } from '../../../project/description/tests/shared-factories.ts';
 import {
   listStubUses,
   mayReadArgument,
   nodesNamed,
   stubNamesOf,
-} from '../../../project/description/tests/stubs.js';
-import { openSuite, type Suite } from '../../../project/description/tests/suite.js';
+} from '../../../project/description/tests/stubs.ts';
+import { openSuite, type Suite } from '../../../project/description/tests/suite.ts';
 import {
   indexTests,
   mayImport,
   packageFolderOf,
   withImporters,
   type TestIndex,
-} from '../../../project/description/tests/test-files.js';
+} from '../../../project/description/tests/test-files.ts';
 
 interface Wanted {
   /** Calls that any test code may stub. */

@@ -1,7 +1,7 @@
 /** What a token fix changes, as far as a test can notice it. */
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import type { CallExpression } from '../../../support/types.js';
-import { calleeName } from '../../../semantic/syntax/ast.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import type { CallExpression } from '../../../support/types.ts';
+import { calleeName } from '../../../semantic/syntax/ast.ts';
 
 export interface LockChange {
   /** The commands that get the token. */

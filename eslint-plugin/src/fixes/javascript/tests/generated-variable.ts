@@ -7,18 +7,18 @@
  */
 import { isClientPackage } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
-import { isCallOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { FILE, IMPORTS } from '../../../semantic/reach.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import { bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { HELPER } from './answering.js';
-import { AUTOMOCKS } from '../../../project/description/tests/frameworks.js';
-import { callsOwnMethod, isMember, listStubUses } from '../../../project/description/tests/stubs.js';
-import type { Suite } from '../../../project/description/tests/suite.js';
+import { isCallOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { FILE, IMPORTS } from '../../../semantic/reach.ts';
+import { nodesIn } from '../../../semantic/sources.ts';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { bindingOf, writesOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { HELPER } from './answering.ts';
+import { AUTOMOCKS } from '../../../project/description/tests/frameworks.ts';
+import { callsOwnMethod, isMember, listStubUses } from '../../../project/description/tests/stubs.ts';
+import type { Suite } from '../../../project/description/tests/suite.ts';
 
 export interface GeneratedVariable {
   /** The variable, where it receives the double. */

@@ -2,39 +2,39 @@
  * Finds the project's tests that a fix would break. A test counts only if it may run the changed code, and has a double or an
  * assertion that notices the change. Where the test can be updated, its caveat carries the edits.
  */
-import { calleeName } from '../../../semantic/syntax/ast.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { openProgram, projectOf, textOf, type SourceFile } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/syntax/statements.js';
-import { constantTextOf } from '../../../semantic/strings/evaluate.js';
-import { once } from '../../../support/once.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { defineFact } from '../../../workspace/text-facts.js';
-import { addCaveats, caveatAt, isDraft, type Candidate, type Caveat } from '../../plan/draft.js';
-import { importsRandomToken } from '../text/names.js';
-import { passesForClient } from './answering.js';
-import { listArgumentDoubts, listValueDoubts } from './assertions.js';
-import { examineSuites, namesMethod } from './candidates.js';
-import { becomesScript, readOf, type ChangedUse, type LockChange } from './change.js';
+import { calleeName } from '../../../semantic/syntax/ast.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { openProgram, projectOf, textOf, type SourceFile } from '../../../semantic/sources.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
+import { once } from '../../../support/once.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { defineFact } from '../../../workspace/text-facts.ts';
+import { addCaveats, caveatAt, isDraft, type Candidate, type Caveat } from '../../plan/draft.ts';
+import { importsRandomToken } from '../text/names.ts';
+import { passesForClient } from './answering.ts';
+import { listArgumentDoubts, listValueDoubts } from './assertions.ts';
+import { examineSuites, namesMethod } from './candidates.ts';
+import { becomesScript, readOf, type ChangedUse, type LockChange } from './change.ts';
 import {
   findGeneratedDouble,
   listManualMocksOf,
   listStandIns,
   mocksCrypto,
   providesReceiver,
-} from '../../../project/description/tests/doubles.js';
-import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.js';
-import { mayRun } from '../../../project/description/tests/runs.js';
-import { listScriptDoubts, listUnusedMockDoubts } from './scripts.js';
+} from '../../../project/description/tests/doubles.ts';
+import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.ts';
+import { mayRun } from '../../../project/description/tests/runs.ts';
+import { listScriptDoubts, listUnusedMockDoubts } from './scripts.ts';
 import {
   listSpies,
   listStubUses,
   mayReadArgument,
   membersNamed,
   stubNamesOf,
-} from '../../../project/description/tests/stubs.js';
-import { hasTests, isTestCode } from '../../../project/description/tests/test-files.js';
-import { findWarningDoubts } from './warnings.js';
+} from '../../../project/description/tests/stubs.ts';
+import { hasTests, isTestCode } from '../../../project/description/tests/test-files.ts';
+import { findWarningDoubts } from './warnings.ts';
 
 const callsOf = ({ call, command }: ChangedUse): CallExpression[] => [call, command.call];
 

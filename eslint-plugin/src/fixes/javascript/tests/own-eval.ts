@@ -7,20 +7,20 @@
  *     + },
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import { fileOf } from '../../../semantic/sources.js';
-import { mayImportRuntime } from '../../manifest.js';
-import { unlessDeclined, type DraftEdit } from '../../plan/draft.js';
-import { channelOf, type ArgumentForm } from '../command/channel.js';
-import { block } from '../text/edits.js';
-import { hasStore, isOwnerCheckReplayable } from './answering.js';
-import { methodOf, type ChangedUse } from './change.js';
-import { addMethod } from '../wrapper/stub-members.js';
+import { fileOf } from '../../../semantic/sources.ts';
+import { mayImportRuntime } from '../../manifest.ts';
+import { unlessDeclined, type DraftEdit } from '../../plan/draft.ts';
+import { channelOf, type ArgumentForm } from '../command/channel.ts';
+import { block } from '../text/edits.ts';
+import { hasStore, isOwnerCheckReplayable } from './answering.ts';
+import { methodOf, type ChangedUse } from './change.ts';
+import { addMethod } from '../wrapper/stub-members.ts';
 import {
   callsOwnMethod,
   siblingOf,
   siblingsOf,
   type Member,
-} from '../../../project/description/tests/stubs.js';
+} from '../../../project/description/tests/stubs.ts';
 
 interface Signature {
   readonly parameters: readonly string[];

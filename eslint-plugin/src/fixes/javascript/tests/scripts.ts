@@ -1,10 +1,10 @@
 /** Finds the doubles that would not answer the script which takes the place of a DEL or EXPIRE. */
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { moduleNameOf } from '../../../semantic/resolution/references.js';
-import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { defineFact } from '../../../workspace/text-facts.js';
-import { caveatAt, type Caveat, type DraftEdit } from '../../plan/draft.js';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { moduleNameOf } from '../../../semantic/resolution/references.ts';
+import { openProgram, projectOf, spanOf } from '../../../semantic/sources.ts';
+import type { Node } from '../../../support/types.ts';
+import { defineFact } from '../../../workspace/text-facts.ts';
+import { caveatAt, type Caveat, type DraftEdit } from '../../plan/draft.ts';
 import {
   isAnswering,
   isAssignedAnswering,
@@ -12,15 +12,15 @@ import {
   passesForClient,
   writeAnswering,
   writeGeneratedAnswering,
-} from './answering.js';
-import { methodOf, readOf, type ChangedUse } from './change.js';
+} from './answering.ts';
+import { methodOf, readOf, type ChangedUse } from './change.ts';
 import {
   findGeneratedDouble,
   listManualMocksOf,
   listStandIns,
-} from '../../../project/description/tests/doubles.js';
-import { isCompleted, listGeneratedVariables } from './generated-variable.js';
-import { hasOwnEval, sendsOwnScript, writeOwnEval } from './own-eval.js';
+} from '../../../project/description/tests/doubles.ts';
+import { isCompleted, listGeneratedVariables } from './generated-variable.ts';
+import { hasOwnEval, sendsOwnScript, writeOwnEval } from './own-eval.ts';
 import {
   constantReplyOf,
   isListedName,
@@ -31,10 +31,10 @@ import {
   nodesNamed,
   siblingOf,
   type Member,
-} from '../../../project/description/tests/stubs.js';
-import type { Suite } from '../../../project/description/tests/suite.js';
-import { isTestCode } from '../../../project/description/tests/test-files.js';
-import { listWrapperDoubts } from './wrapper-stubs.js';
+} from '../../../project/description/tests/stubs.ts';
+import type { Suite } from '../../../project/description/tests/suite.ts';
+import { isTestCode } from '../../../project/description/tests/test-files.ts';
+import { listWrapperDoubts } from './wrapper-stubs.ts';
 
 /** @param scripts all commands that the fix replaces */
 export function listScriptDoubts(

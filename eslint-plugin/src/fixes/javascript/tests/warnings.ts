@@ -1,10 +1,10 @@
 /** A stub that returns nothing looks like a failed release, so a new warning runs in its test, where the logger may be a double too. */
-import { isNamedAsLog } from '../../../semantic/effects/logging.js';
-import { fileOf } from '../../../semantic/sources.js';
-import type { CallExpression } from '../../../support/types.js';
-import { caveatAt, type Caveat } from '../../plan/draft.js';
-import { examineSuites } from './candidates.js';
-import { mayRun } from '../../../project/description/tests/runs.js';
+import { isNamedAsLog } from '../../../semantic/effects/logging.ts';
+import { fileOf } from '../../../semantic/sources.ts';
+import type { CallExpression } from '../../../support/types.ts';
+import { caveatAt, type Caveat } from '../../plan/draft.ts';
+import { examineSuites } from './candidates.ts';
+import { mayRun } from '../../../project/description/tests/runs.ts';
 import {
   constantReplyOf,
   listSpies,
@@ -12,8 +12,8 @@ import {
   membersNamed,
   siblingOf,
   stubNamesOf,
-} from '../../../project/description/tests/stubs.js';
-import type { Suite } from '../../../project/description/tests/suite.js';
+} from '../../../project/description/tests/stubs.ts';
+import type { Suite } from '../../../project/description/tests/suite.ts';
 
 const OTHER_LEVELS = ['debug', 'error', 'info', 'log'];
 

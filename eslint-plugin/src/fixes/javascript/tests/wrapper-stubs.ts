@@ -4,18 +4,18 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, classOf } from '../../../semantic/syntax/ast.js';
-import { nameOfType } from '../../../semantic/types/contracts.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { caveatAt, caveatAtStub, type Caveat, type DraftEdit } from '../../plan/draft.js';
-import { findClientText } from '../command/client.js';
-import { matchOwnRelease } from '../wrapper/own-release.js';
-import { listDeclaredTypes } from '../wrapper/family.js';
-import type { ChangedUse } from './change.js';
-import { callsIn } from '../../../project/description/tests/frameworks.js';
-import { forwardToMember } from '../wrapper/stub-members.js';
+import { calledOn, calleeName, classOf } from '../../../semantic/syntax/ast.ts';
+import { nameOfType } from '../../../semantic/types/contracts.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { fileOf, projectOf, sourceOf, textOf } from '../../../semantic/sources.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { caveatAt, caveatAtStub, type Caveat, type DraftEdit } from '../../plan/draft.ts';
+import { findClientText } from '../command/client.ts';
+import { matchOwnRelease } from '../wrapper/own-release.ts';
+import { listDeclaredTypes } from '../wrapper/family.ts';
+import type { ChangedUse } from './change.ts';
+import { callsIn } from '../../../project/description/tests/frameworks.ts';
+import { forwardToMember } from '../wrapper/stub-members.ts';
 import {
   callsOwnMethod,
   isListedName,
@@ -25,8 +25,8 @@ import {
   siblingOf,
   stubNamesOf,
   type Member,
-} from '../../../project/description/tests/stubs.js';
-import type { Suite } from '../../../project/description/tests/suite.js';
+} from '../../../project/description/tests/stubs.ts';
+import type { Suite } from '../../../project/description/tests/suite.ts';
 
 /** Null if the suite runs the wrapper's own code. Its double of the client then matters instead. */
 export function listWrapperDoubts(

@@ -1,13 +1,13 @@
 /** Removes the comments that a fix makes untrue, or leaves without a subject. All others stay. */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { stringValue } from '../../../semantic/syntax/ast.js';
-import { nodesIn, sourceOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import type { Node, Range, TSESTree } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { startWithComments } from '../import/header.js';
-import { endOfLine } from '../import/text.js';
-import { insertAt, lines, removeLines, replaceRange } from './edits.js';
+import { stringValue } from '../../../semantic/syntax/ast.ts';
+import { nodesIn, sourceOf } from '../../../semantic/sources.ts';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
+import type { Node, Range, TSESTree } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import { startWithComments } from '../import/header.ts';
+import { endOfLine } from '../import/text.ts';
+import { insertAt, lines, removeLines, replaceRange } from './edits.ts';
 
 /** Records that the comments in the edit's range are meant to go with it. */
 export const dropComments = (edit: DraftEdit): DraftEdit => ({ ...edit, dropsComments: true });

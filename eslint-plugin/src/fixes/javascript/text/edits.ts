@@ -1,14 +1,14 @@
 /** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
-import { parentOf } from '../../../semantic/syntax/ast.js';
-import { fileOf, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import type { CallExpression, Node, Range, TSESTree } from '../../../support/types.js';
-import { applyEdits, normalizeEdits } from '../../plan/apply.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
-import { styleOf } from '../import/declaration.js';
-import { startWithComments } from '../import/header.js';
-import { endOfLine, newlineOf } from '../import/text.js';
-import { columnsOf, layoutOf } from './layout.js';
+import { parentOf } from '../../../semantic/syntax/ast.ts';
+import { fileOf, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node, Range, TSESTree } from '../../../support/types.ts';
+import { applyEdits, normalizeEdits } from '../../plan/apply.ts';
+import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { styleOf } from '../import/declaration.ts';
+import { startWithComments } from '../import/header.ts';
+import { endOfLine, newlineOf } from '../import/text.ts';
+import { columnsOf, layoutOf } from './layout.ts';
 
 /** Marks a line break of generated code, so that line breaks in the user's own expressions stay as they are. */
 const BREAK = '\0';

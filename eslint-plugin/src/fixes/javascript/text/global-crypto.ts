@@ -1,12 +1,12 @@
 /** Decides between the global `crypto` and the module of Node.js, which an edge runtime lacks. */
-import { defineSearch } from '../../../semantic/searches.js';
-import type { SourceFile } from '../../../semantic/sources.js';
-import { foldersAbove, join } from '../../../workspace/files.js';
-import { isObject, parseJsonObject } from '../../../workspace/json.js';
-import { dependsOn, findVersion } from '../../../workspace/packages.js';
-import { definePathFilter, matching } from '../../../workspace/text-facts.js';
-import { mayLackRandomUuid, needsModernNode, targetsEdge } from '../../manifest.js';
-import { followImports, packageFolderOf } from '../../../project/description/tests/test-files.js';
+import { defineSearch } from '../../../semantic/searches.ts';
+import type { SourceFile } from '../../../semantic/sources.ts';
+import { foldersAbove, join } from '../../../workspace/files.ts';
+import { isObject, parseJsonObject } from '../../../workspace/json.ts';
+import { dependsOn, findVersion } from '../../../workspace/packages.ts';
+import { definePathFilter, matching } from '../../../workspace/text-facts.ts';
+import { mayLackRandomUuid, needsModernNode, targetsEdge } from '../../manifest.ts';
+import { followImports, packageFolderOf } from '../../../project/description/tests/test-files.ts';
 
 /** From these versions on, each package provides or declares the global `crypto.randomUUID`. */
 const FIRST_VERSION = {

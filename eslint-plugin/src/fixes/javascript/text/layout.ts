@@ -1,9 +1,9 @@
 /** How a file is laid out: by its formatter's settings where it has them, else by its own code. */
 import { isFunction } from 'lockproof-engine/syntax';
-import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
-import { once } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
-import { DEFAULT_WIDTH, readConfiguredWidth, readTrailingComma, requiresBraces } from './project-style.js';
+import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.ts';
+import { once } from '../../../support/once.ts';
+import type { Node } from '../../../support/types.ts';
+import { DEFAULT_WIDTH, readConfiguredWidth, readTrailingComma, requiresBraces } from './project-style.ts';
 
 export interface Layout {
   readonly indent: string;

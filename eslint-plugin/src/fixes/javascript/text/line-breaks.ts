@@ -1,8 +1,8 @@
 /** Where a line of code may be broken, roughly as Prettier and Biome do. No break changes what the code means. */
 import { childrenOf, isFunction } from 'lockproof-engine/syntax';
-import type { Invocation } from '../../../semantic/syntax/functions.js';
-import type { Node, Range } from '../../../support/types.js';
-import type { Layout } from './layout.js';
+import type { Invocation } from '../../../semantic/syntax/functions.ts';
+import type { Node, Range } from '../../../support/types.ts';
+import type { Layout } from './layout.ts';
 
 /** A line break in front of the code at an offset. */
 interface Break {

@@ -1,19 +1,19 @@
 /** The level and the arguments of a warning, from a call that the user's code makes to the same logger. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, objectProperty, stringValue } from '../../../semantic/syntax/ast.js';
-import { listSignatures } from '../../../semantic/types/contracts.js';
-import { select, targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { isOptional, parametersOf } from '../../../semantic/syntax/functions.js';
-import { isLogCall, isSentence } from '../../../semantic/effects/logging.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { isPresenceAt, testsPresence } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, projectOf, textOf } from '../../../semantic/sources.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { matching } from '../../../workspace/text-facts.js';
-import { escapeRegExp } from '../../../support/regexp.js';
+import { calledOn, calleeName, objectProperty, stringValue } from '../../../semantic/syntax/ast.ts';
+import { listSignatures } from '../../../semantic/types/contracts.ts';
+import { select, targetOf, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { isOptional, parametersOf } from '../../../semantic/syntax/functions.ts';
+import { isLogCall, isSentence } from '../../../semantic/effects/logging.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { isPresenceAt, testsPresence } from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, projectOf, textOf } from '../../../semantic/sources.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { matching } from '../../../workspace/text-facts.ts';
+import { escapeRegExp } from '../../../support/regexp.ts';
 
 export const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
 

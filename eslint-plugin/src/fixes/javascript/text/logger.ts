@@ -9,13 +9,13 @@ import {
   isClass,
   isOfThis,
   rootOf,
-} from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { supertypesOf } from '../../../semantic/types/contracts.js';
-import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { storedIn } from '../../../semantic/resolution/members.js';
-import { conditionsOf, testsPresence } from '../../../semantic/flow/reply-uses.js';
+} from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { supertypesOf } from '../../../semantic/types/contracts.ts';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { storedIn } from '../../../semantic/resolution/members.ts';
+import { conditionsOf, testsPresence } from '../../../semantic/flow/reply-uses.ts';
 import {
   fileOf,
   hasNodeOfType,
@@ -24,17 +24,17 @@ import {
   nodesOfType,
   sourceOf,
   textOf,
-} from '../../../semantic/sources.js';
-import { mayHaveType } from '../../../semantic/types/infer.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
-import { groupBy } from '../../../support/groups.js';
-import { once } from '../../../support/once.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { installedMajor } from '../../../workspace/packages.js';
-import { isPrivate, membersNamed } from '../../../project/description/private-members.js';
-import { writeCall } from './edits.js';
-import { findMethod, isPlainLogger, listArguments, PLAIN_LOGGERS, requiresMore } from './log-call.js';
-import { forbidsConsoleWarn } from './project-style.js';
+} from '../../../semantic/sources.ts';
+import { mayHaveType } from '../../../semantic/types/infer.ts';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.ts';
+import { groupBy } from '../../../support/groups.ts';
+import { once } from '../../../support/once.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { installedMajor } from '../../../workspace/packages.ts';
+import { isPrivate, membersNamed } from '../../../project/description/private-members.ts';
+import { writeCall } from './edits.ts';
+import { findMethod, isPlainLogger, listArguments, PLAIN_LOGGERS, requiresMore } from './log-call.ts';
+import { forbidsConsoleWarn } from './project-style.ts';
 
 /** In the order in which their calls serve as a model. */
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];

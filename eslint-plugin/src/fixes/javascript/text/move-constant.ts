@@ -1,13 +1,13 @@
 /** Moves a constant into a module that its file already loads. */
 import { contains } from 'lockproof-engine/syntax';
-import { dottedNameOf } from '../../../semantic/resolution/members.js';
-import { nodesByName, sourceOf, type SourceFile } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
-import { listBindings } from '../import/bindings.js';
-import { appendNames } from '../import/list.js';
-import { specifierOf } from '../import/syntax.js';
-import { append, insertAfter, insertIntoList, stringLiteral } from './edits.js';
+import { dottedNameOf } from '../../../semantic/resolution/members.ts';
+import { nodesByName, sourceOf, type SourceFile } from '../../../semantic/sources.ts';
+import type { Node } from '../../../support/types.ts';
+import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { listBindings } from '../import/bindings.ts';
+import { appendNames } from '../import/list.ts';
+import { specifierOf } from '../import/syntax.ts';
+import { append, insertAfter, insertIntoList, stringLiteral } from './edits.ts';
 
 /** @param load the statement that imports or requires the module */
 export function importConstant({ path }: SourceFile, load: Node, name: string, use: Node): DraftEdit[] {

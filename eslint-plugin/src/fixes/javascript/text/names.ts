@@ -1,23 +1,23 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
 import { contains, declaratorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { RUNTIME } from '../../../workspace/manifests.js';
-import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
-import { classOf } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { listScriptConstants, shapeOfScript } from '../../../semantic/redis/script-constants.js';
-import { fileOf, nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
-import { constantTextOf } from '../../../semantic/strings/evaluate.js';
-import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.js';
-import { once } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
-import { mayImportRuntime, mayLackRandomUuid } from '../../manifest.js';
-import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
-import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
-import { specifierOf } from '../import/syntax.js';
-import { insertParagraph } from './comments.js';
-import { lines, stringLiteral } from './edits.js';
-import { prefersGlobalCrypto } from './global-crypto.js';
-import { getOrInsert, groupBy } from '../../../support/groups.js';
+import { RUNTIME } from '../../../workspace/manifests.ts';
+import { isInInstanceMethod } from '../../../project/description/sites/own-object.ts';
+import { classOf } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { listScriptConstants, shapeOfScript } from '../../../semantic/redis/script-constants.ts';
+import { fileOf, nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
+import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.ts';
+import { once } from '../../../support/once.ts';
+import type { Node } from '../../../support/types.ts';
+import { mayImportRuntime, mayLackRandomUuid } from '../../manifest.ts';
+import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
+import { ensureImport, nameAt, type ImportedNames } from '../import/index.ts';
+import { specifierOf } from '../import/syntax.ts';
+import { insertParagraph } from './comments.ts';
+import { lines, stringLiteral } from './edits.ts';
+import { prefersGlobalCrypto } from './global-crypto.ts';
+import { getOrInsert, groupBy } from '../../../support/groups.ts';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],

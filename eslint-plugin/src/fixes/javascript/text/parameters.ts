@@ -1,11 +1,11 @@
 /** Adds a parameter to a function or to a declaration of it, or makes one required. */
-import type { Signature } from '../../../semantic/types/contracts.js';
-import { parametersOf, patternOf } from '../../../semantic/syntax/functions.js';
-import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { docCommentOf, documentAsRequired } from './comments.js';
-import { append, insertAt, insertIntoList, prepend, replaceRange } from './edits.js';
+import type { Signature } from '../../../semantic/types/contracts.ts';
+import { parametersOf, patternOf } from '../../../semantic/syntax/functions.ts';
+import { isTypeScript, sourceOf } from '../../../semantic/sources.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import { docCommentOf, documentAsRequired } from './comments.ts';
+import { append, insertAt, insertIntoList, prepend, replaceRange } from './edits.ts';
 
 export type Declaration = FunctionNode | Signature;
 

@@ -1,6 +1,6 @@
 /** Heuristic: reads single settings of the project's formatter and linter from their text, which may be code that must not be run. */
-import type { SourceFile } from '../../../semantic/sources.js';
-import { foldersAbove, join } from '../../../workspace/files.js';
+import type { SourceFile } from '../../../semantic/sources.ts';
+import { foldersAbove, join } from '../../../workspace/files.ts';
 
 const FORMATTER_FILE = /^(?:\.prettierrc(?:\.\w+)?|prettier\.config\.\w+|biome\.jsonc?|\.oxfmtrc\.jsonc?)$/;
 const LINTER_FILE = /^(?:\.(?:es|ox)lintrc(?:\.\w+)?|eslint\.config\.\w+|biome\.jsonc?)$/;

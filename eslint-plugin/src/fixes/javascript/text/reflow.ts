@@ -6,9 +6,9 @@
  *                                                             token,
  *                                                           );
  */
-import type { OpenFile } from '../../../project/interfaces.js';
-import { sourceOf } from '../../../semantic/sources.js';
-import type { Range } from '../../../support/types.js';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { sourceOf } from '../../../semantic/sources.ts';
+import type { Range } from '../../../support/types.ts';
 import {
   applyEdits,
   findEditAround,
@@ -16,12 +16,12 @@ import {
   oldOffsetOf,
   placeEdits,
   type PlacedEdit,
-} from '../../plan/apply.js';
-import type { Edit, FileChange } from '../../result.js';
-import { OF_NEXT_LINE } from '../import/header.js';
-import { newlineOf } from '../import/text.js';
-import { columnsOf, layoutOf, type Layout } from './layout.js';
-import { listGroups, type Group } from './line-breaks.js';
+} from '../../plan/apply.ts';
+import type { Edit, FileChange } from '../../result.ts';
+import { OF_NEXT_LINE } from '../import/header.ts';
+import { newlineOf } from '../import/text.ts';
+import { columnsOf, layoutOf, type Layout } from './layout.ts';
+import { listGroups, type Group } from './line-breaks.ts';
 
 export function reflow(file: OpenFile, change: FileChange): FileChange {
   const { path, before } = change;

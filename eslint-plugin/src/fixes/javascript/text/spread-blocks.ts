@@ -7,12 +7,12 @@
  *                                            }
  */
 import { contains } from 'lockproof-engine/syntax';
-import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
-import { once } from '../../../support/once.js';
-import type { Node, Range, TSESTree } from '../../../support/types.js';
-import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
-import { indent, lines, replaceRange } from './edits.js';
-import { layoutOf } from './layout.js';
+import { nodesOfType, sourceOf } from '../../../semantic/sources.ts';
+import { once } from '../../../support/once.ts';
+import type { Node, Range, TSESTree } from '../../../support/types.ts';
+import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
+import { indent, lines, replaceRange } from './edits.ts';
+import { layoutOf } from './layout.ts';
 
 /** @param edits those of the program's file */
 export function spreadBlocks(program: Node, edits: readonly TaggedEdit[]): TaggedEdit[] {

@@ -1,20 +1,20 @@
 /** What a rewritten lock would still get wrong, and what else it would change. */
-import { findBypass } from '../../../project/description/sites/bypass.js';
-import { needsToken, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
-import { keyAt } from '../../../project/description/sites/same-key.js';
-import { isKeptPerProcess } from '../../../project/description/sites/shared-state.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { isMeantToForce } from '../../../project/helpers/fallback-users.js';
-import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
-import { WITH_TESTS } from '../../../semantic/reach.js';
-import { findCallers } from '../../../semantic/resolution/references.js';
-import { fileOf, projectOf, textOf } from '../../../semantic/sources.js';
-import { constantTextOf, keyPatternOf } from '../../../semantic/strings/evaluate.js';
-import type { Node } from '../../../support/types.js';
-import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
-import type { LockChange } from '../tests/change.js';
-import { findTestDoubts } from '../tests/index.js';
-import type { TokenPlan } from './plan.js';
+import { findBypass } from '../../../project/description/sites/bypass.ts';
+import { needsToken, pairedSitesOf, type Site } from '../../../project/description/sites/index.ts';
+import { keyAt } from '../../../project/description/sites/same-key.ts';
+import { isKeptPerProcess } from '../../../project/description/sites/shared-state.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { isMeantToForce } from '../../../project/helpers/fallback-users.ts';
+import { findTestsOfValue } from '../../../project/key-search/value-tests.ts';
+import { WITH_TESTS } from '../../../semantic/reach.ts';
+import { findCallers } from '../../../semantic/resolution/references.ts';
+import { fileOf, projectOf, textOf } from '../../../semantic/sources.ts';
+import { constantTextOf, keyPatternOf } from '../../../semantic/strings/evaluate.ts';
+import type { Node } from '../../../support/types.ts';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.ts';
+import type { LockChange } from '../tests/change.ts';
+import { findTestDoubts } from '../tests/index.ts';
+import type { TokenPlan } from './plan.ts';
 
 /** Declines a plan that would silence the findings and keep a race. */
 export function assertRaceRemoved({ changesValue, refs, move }: TokenPlan, sites: readonly Site[]): void {

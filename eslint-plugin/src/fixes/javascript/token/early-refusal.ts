@@ -1,23 +1,23 @@
 /** The refusals that a lock's own code already shows. They spare the search of the project, which is most of a fix's cost. */
-import type { FileLock, TracedCommand } from '../../../locks/index.js';
+import type { FileLock, TracedCommand } from '../../../locks/index.ts';
 import {
   findEvidentUses,
   findOwnUses,
   findUses,
   type JavaScriptUse,
-} from '../../../project/description/uses/index.js';
-import { describeReader } from '../../../project/description/uses/readers.js';
-import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
-import { isWrapper } from '../../../project/key-search/keys.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { commandAt, fileOf, findFile, spanOf } from '../../../semantic/sources.js';
-import { implementationsOf } from '../../../semantic/resolution/targets.js';
-import { lazy } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
-import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
-import { channelOf } from '../command/channel.js';
-import { readsTypedReply } from '../command/match/in-place.js';
+} from '../../../project/description/uses/index.ts';
+import { describeReader } from '../../../project/description/uses/readers.ts';
+import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.ts';
+import { isWrapper } from '../../../project/key-search/keys.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { commandAt, fileOf, findFile, spanOf } from '../../../semantic/sources.ts';
+import { implementationsOf } from '../../../semantic/resolution/targets.ts';
+import { lazy } from '../../../support/once.ts';
+import type { Node } from '../../../support/types.ts';
+import { catchObstacle, decline, Obstacle } from '../../plan/draft.ts';
+import { channelOf } from '../command/channel.ts';
+import { readsTypedReply } from '../command/match/in-place.ts';
 
 /** A refusal is stored, since ESLint plans each report with an edit anew, and another strategy may supply that edit. */
 export function findRefusal(file: OpenFile, lock: FileLock, reported: Node): Obstacle | null {

@@ -1,9 +1,9 @@
 /** The route that the code already has: a value that reaches each release, in a variable, a parameter, a handle or a field. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { words } from 'lockproof-engine/vocabulary';
-import { isAcquire, isPaired, type Site } from '../../../project/description/sites/index.js';
-import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { isAcquire, isPaired, type Site } from '../../../project/description/sites/index.ts';
+import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
 import {
   classOf,
   functionOf,
@@ -11,24 +11,24 @@ import {
   isOfThis,
   parentOf,
   unwrap,
-} from '../../../semantic/syntax/ast.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, asParameter, invocationOf } from '../../../semantic/syntax/functions.js';
-import { storedIn } from '../../../semantic/resolution/members.js';
-import { isUncalledParameter } from '../../../semantic/resolution/references.js';
-import { testsPresence } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.js';
-import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.js';
-import { acceptsString, hasType, mayHaveType } from '../../../semantic/types/infer.js';
-import { soleValueOf } from '../../../semantic/resolution/values.js';
-import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { existingRef, type TokenRef } from '../command/token-ref.js';
-import { replace } from '../text/edits.js';
-import { isNeverEmpty, joinToken, TokenPlan, writeToken } from './plan.js';
-import type { SelectedLock } from './selection.js';
-import { findSeparator } from './split-readers.js';
-import { caveatAt, tag } from '../../plan/draft.js';
+} from '../../../semantic/syntax/ast.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { activationOf, asParameter, invocationOf } from '../../../semantic/syntax/functions.ts';
+import { storedIn } from '../../../semantic/resolution/members.ts';
+import { isUncalledParameter } from '../../../semantic/resolution/references.ts';
+import { testsPresence } from '../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.ts';
+import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.ts';
+import { acceptsString, hasType, mayHaveType } from '../../../semantic/types/infer.ts';
+import { soleValueOf } from '../../../semantic/resolution/values.ts';
+import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { existingRef, type TokenRef } from '../command/token-ref.ts';
+import { replace } from '../text/edits.ts';
+import { isNeverEmpty, joinToken, TokenPlan, writeToken } from './plan.ts';
+import type { SelectedLock } from './selection.ts';
+import { findSeparator } from './split-readers.ts';
+import { caveatAt, tag } from '../../plan/draft.ts';
 
 /**
  * @param owner the class, function or module whose instance serves one holder

@@ -1,20 +1,20 @@
 /** Keeps the token in an object that serves one holder: a lock object made for one acquisition, or a leader. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { isAcquire, withCallers, type Site } from '../../../project/description/sites/index.js';
-import { findDeclarationPlace, isValueOfInstance } from '../../../project/description/sites/instance.js';
-import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
-import { classOf, isClass, isOfThis } from '../../../semantic/syntax/ast.js';
-import { subtypesOf, supertypesOf } from '../../../semantic/types/contracts.js';
-import { storedIn } from '../../../semantic/resolution/members.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { bindingOf } from '../../../semantic/syntax/variables.js';
-import type { ClassNode, Node } from '../../../support/types.js';
-import { decline, tag, type DraftEdit } from '../../plan/draft.js';
-import { isRecord } from '../command/stored-value.js';
-import { stringRef } from '../command/token-ref.js';
-import { insertAfter, insertBefore, lines } from '../text/edits.js';
-import { labelToken, TokenPlan } from './plan.js';
+import { isAcquire, withCallers, type Site } from '../../../project/description/sites/index.ts';
+import { findDeclarationPlace, isValueOfInstance } from '../../../project/description/sites/instance.ts';
+import { isInInstanceMethod } from '../../../project/description/sites/own-object.ts';
+import { classOf, isClass, isOfThis } from '../../../semantic/syntax/ast.ts';
+import { subtypesOf, supertypesOf } from '../../../semantic/types/contracts.ts';
+import { storedIn } from '../../../semantic/resolution/members.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { bindingOf } from '../../../semantic/syntax/variables.ts';
+import type { ClassNode, Node } from '../../../support/types.ts';
+import { decline, tag, type DraftEdit } from '../../plan/draft.ts';
+import { isRecord } from '../command/stored-value.ts';
+import { stringRef } from '../command/token-ref.ts';
+import { insertAfter, insertBefore, lines } from '../text/edits.ts';
+import { labelToken, TokenPlan } from './plan.ts';
 
 /** @param owner a class, or the function or module that stands for one */
 export function carryInField(sites: readonly Site[], owner: Node, isLeader: boolean): TokenPlan | null {

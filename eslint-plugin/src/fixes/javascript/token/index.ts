@@ -1,9 +1,9 @@
 /** Gives a lock a token: describe it, select all of its requests or one, find a carrier, and draft the fix. */
 import { listFaultyCommands } from 'lockproof-engine';
 import { outlineScript } from 'lockproof-engine/lua';
-import type { FileLock } from '../../../locks/index.js';
-import { descriptionOf } from '../../../project/description/lock.js';
-import { listRacingRuns } from '../../../project/description/racing-runs.js';
+import type { FileLock } from '../../../locks/index.ts';
+import { descriptionOf } from '../../../project/description/lock.ts';
+import { listRacingRuns } from '../../../project/description/racing-runs.ts';
 import {
   isAcquire,
   isPaired,
@@ -12,16 +12,16 @@ import {
   outlineSites,
   pairedSitesOf,
   usesAt,
-} from '../../../project/description/sites/index.js';
-import { readsOnlyFields, scriptTextOf } from '../../../project/description/uses/roles.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { recordOf } from '../../../project/key-search/index.js';
-import type { RedisCommand } from '../../../semantic/redis/commands.js';
-import { memoize } from '../../../semantic/memoize.js';
-import { PROJECT, WITH_TESTS } from '../../../semantic/reach.js';
-import { fileOf, spanOf } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { weighUses } from '../../plan/concerns.js';
+} from '../../../project/description/sites/index.ts';
+import { readsOnlyFields, scriptTextOf } from '../../../project/description/uses/roles.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { recordOf } from '../../../project/key-search/index.ts';
+import type { RedisCommand } from '../../../semantic/redis/commands.ts';
+import { memoize } from '../../../semantic/memoize.ts';
+import { PROJECT, WITH_TESTS } from '../../../semantic/reach.ts';
+import { fileOf, spanOf } from '../../../semantic/sources.ts';
+import type { Node } from '../../../support/types.ts';
+import { weighUses } from '../../plan/concerns.ts';
 import {
   addCaveats,
   catchObstacle,
@@ -30,29 +30,29 @@ import {
   Obstacle,
   type Candidate,
   type Draft,
-} from '../../plan/draft.js';
-import { publishStage } from '../../plan/stages.js';
-import type { FixRequest } from '../../request.js';
-import { isRuntimeOffered } from '../../runtime-offer.js';
-import type { Title } from '../../titles.js';
-import { cleanUp } from '../clean-up/index.js';
-import { identifyClient } from '../command/client.js';
-import { assertValueFits, isRecord } from '../command/stored-value.js';
-import { assertTakesCarrier, CARRIERS } from './carriers.js';
-import { assertRaceRemoved, listCaveats, listLastingFallbacks } from './caveats.js';
-import { findRefusal } from './early-refusal.js';
-import { carryInLease, isValuePrivate, matchInlineLock, type InlineLock } from './lease.js';
-import { declineIfAcquirer } from './move/callers.js';
-import { draftFirstStep } from './move/first-step.js';
-import { planMove } from './move/index.js';
-import { listSignatureChanges } from './move/match.js';
-import { listMovedCalls } from './move/single.js';
-import { writeMove } from './move/write.js';
-import type { TokenPlan } from './plan.js';
-import { releaseOnce } from './release-once.js';
-import { asMoved, selectEachRequest } from './requests.js';
-import { selectLock, type SelectedLock } from './selection.js';
-import { writePlan } from './write.js';
+} from '../../plan/draft.ts';
+import { publishStage } from '../../plan/stages.ts';
+import type { FixRequest } from '../../request.ts';
+import { isRuntimeOffered } from '../../runtime-offer.ts';
+import type { Title } from '../../titles.ts';
+import { cleanUp } from '../clean-up/index.ts';
+import { identifyClient } from '../command/client.ts';
+import { assertValueFits, isRecord } from '../command/stored-value.ts';
+import { assertTakesCarrier, CARRIERS } from './carriers.ts';
+import { assertRaceRemoved, listCaveats, listLastingFallbacks } from './caveats.ts';
+import { findRefusal } from './early-refusal.ts';
+import { carryInLease, isValuePrivate, matchInlineLock, type InlineLock } from './lease.ts';
+import { declineIfAcquirer } from './move/callers.ts';
+import { draftFirstStep } from './move/first-step.ts';
+import { planMove } from './move/index.ts';
+import { listSignatureChanges } from './move/match.ts';
+import { listMovedCalls } from './move/single.ts';
+import { writeMove } from './move/write.ts';
+import type { TokenPlan } from './plan.ts';
+import { releaseOnce } from './release-once.ts';
+import { asMoved, selectEachRequest } from './requests.ts';
+import { selectLock, type SelectedLock } from './selection.ts';
+import { writePlan } from './write.ts';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {

@@ -1,26 +1,26 @@
 /** Swaps the runtime in for a lock that consists of an acquire, its test, and `try { … } finally { release }`. */
 import { contains } from 'lockproof-engine/syntax';
-import { findFailoverClient } from '../../../project/description/premises/client.js';
-import { listExpectedErrors } from '../../../project/description/premises/directives.js';
-import type { Site } from '../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { suitsRuntime } from '../../../project/description/uses/key-operands.js';
-import { deletesAmongOtherWork } from '../../../project/description/uses/roles.js';
-import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { isDropped, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, sourceOf, textOf } from '../../../semantic/sources.js';
-import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
-import { evaluateString, keyPatternOf } from '../../../semantic/strings/evaluate.js';
-import { isUncalledParameter } from '../../../semantic/resolution/references.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import { bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node, TSESTree } from '../../../support/types.js';
-import { tag, type DraftEdit } from '../../plan/draft.js';
-import { clientText } from '../command/client.js';
-import { ttlOf } from '../command/operands.js';
-import { stringRef } from '../command/token-ref.js';
+import { findFailoverClient } from '../../../project/description/premises/client.ts';
+import { listExpectedErrors } from '../../../project/description/premises/directives.ts';
+import type { Site } from '../../../project/description/sites/index.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { suitsRuntime } from '../../../project/description/uses/key-operands.ts';
+import { deletesAmongOtherWork } from '../../../project/description/uses/roles.ts';
+import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { isDropped, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.ts';
+import { fileOf, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.ts';
+import { evaluateString, keyPatternOf } from '../../../semantic/strings/evaluate.ts';
+import { isUncalledParameter } from '../../../semantic/resolution/references.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import { bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { Node, TSESTree } from '../../../support/types.ts';
+import { tag, type DraftEdit } from '../../plan/draft.ts';
+import { clientText } from '../command/client.ts';
+import { ttlOf } from '../command/operands.ts';
+import { stringRef } from '../command/token-ref.ts';
 import {
   block,
   ifStatement,
@@ -30,11 +30,11 @@ import {
   removeStatement,
   replaceRange,
   writeCall,
-} from '../text/edits.js';
-import { indentWithEdits } from '../text/indent.js';
-import type { Names } from '../text/names.js';
-import { TokenPlan } from './plan.js';
-import { bindResult } from './result-binding.js';
+} from '../text/edits.ts';
+import { indentWithEdits } from '../text/indent.ts';
+import type { Names } from '../text/names.ts';
+import { TokenPlan } from './plan.ts';
+import { bindResult } from './result-binding.ts';
 
 export interface InlineLock {
   readonly acquire: JavaScriptUse;

@@ -1,8 +1,8 @@
 /** The state of one attempt to give a lock a token. */
 import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import type { LockUse } from '../../../project/records/index.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import type { LockUse } from '../../../project/records/index.ts';
 import {
   calledOn,
   calleeName,
@@ -10,25 +10,25 @@ import {
   isCallOf,
   objectProperty,
   unwrap,
-} from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/effects/built-ins.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { resultsOf } from '../../../semantic/syntax/functions.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { hasNodeOfType, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { isConcatenation } from '../../../semantic/flow/trace.js';
-import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
-import { soleValueOf } from '../../../semantic/resolution/values.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node, Span } from '../../../support/types.js';
-import { decline, type Caveat, type Draft, type TaggedEdit } from '../../plan/draft.js';
-import { convertedBy } from '../command/operands.js';
-import { findSerialised, isRecord } from '../command/stored-value.js';
-import type { TokenRef } from '../command/token-ref.js';
-import { editRange } from '../text/edits.js';
-import { Names } from '../text/names.js';
-import type { Move } from './move/match.js';
+} from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/effects/built-ins.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { resultsOf } from '../../../semantic/syntax/functions.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { hasNodeOfType, nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
+import { isConcatenation } from '../../../semantic/flow/trace.ts';
+import { hasType, mayHaveType } from '../../../semantic/types/infer.ts';
+import { soleValueOf } from '../../../semantic/resolution/values.ts';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { Node, Span } from '../../../support/types.ts';
+import { decline, type Caveat, type Draft, type TaggedEdit } from '../../plan/draft.ts';
+import { convertedBy } from '../command/operands.ts';
+import { findSerialised, isRecord } from '../command/stored-value.ts';
+import type { TokenRef } from '../command/token-ref.ts';
+import { editRange } from '../text/edits.ts';
+import { Names } from '../text/names.ts';
+import type { Move } from './move/match.ts';
 
 export class TokenPlan {
   readonly names = new Names();

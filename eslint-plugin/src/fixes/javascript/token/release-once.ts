@@ -12,20 +12,20 @@
  *     }                                       }
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
-import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
-import { chainOf, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
-import { getsAcquiredKey } from '../../../project/description/sites/same-key.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { referencesTo } from '../../../semantic/resolution/references.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, sourceOf, textOf } from '../../../semantic/sources.js';
-import { nextStatement, statementsAfter, statementsIn } from '../../../semantic/syntax/statements.js';
-import { distinct, groupBy } from '../../../support/groups.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import { tag, tagsOf, type Draft, type DraftEdit, type TaggedEdit } from '../../plan/draft.js';
-import { removeWithComments } from '../text/comments.js';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.ts';
+import { chainOf, pairedSitesOf, type Site } from '../../../project/description/sites/index.ts';
+import { getsAcquiredKey } from '../../../project/description/sites/same-key.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { invocationOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { referencesTo } from '../../../semantic/resolution/references.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import { fileOf, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { nextStatement, statementsAfter, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { distinct, groupBy } from '../../../support/groups.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import { tag, tagsOf, type Draft, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
+import { removeWithComments } from '../text/comments.ts';
 import {
   asCode,
   block,
@@ -35,11 +35,11 @@ import {
   insertBefore,
   lines,
   replaceRange,
-} from '../text/edits.js';
-import type { Names } from '../text/names.js';
-import { maySkipCall, onlyReleases } from '../../../project/description/sites/only-releases.js';
-import { isReleasedAgain, listFinalizers, listUnguardedEvents } from '../command/match/repeated-release.js';
-import { listTriesAround } from '../../../project/description/errors.js';
+} from '../text/edits.ts';
+import type { Names } from '../text/names.ts';
+import { maySkipCall, onlyReleases } from '../../../project/description/sites/only-releases.ts';
+import { isReleasedAgain, listFinalizers, listUnguardedEvents } from '../command/match/repeated-release.ts';
+import { listTriesAround } from '../../../project/description/errors.ts';
 
 /** A statement that releases before a `finally` or a `catch` does so again. */
 interface EarlyRelease {

@@ -1,26 +1,26 @@
 /** Selects one request of a shared helper at a time, for a lock whose requests cannot all move. */
 import { compareKeys, isTokenDefect, listFaultyCommands, localSite, type Sighting } from 'lockproof-engine';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { describeFromUses } from '../../../project/description/lock.js';
-import { listOtherUsesOfKey } from '../../../project/description/other-uses.js';
+import { describeFromUses } from '../../../project/description/lock.ts';
+import { listOtherUsesOfKey } from '../../../project/description/other-uses.ts';
 import {
   findUsesOfRun,
   listRacingRuns,
   listSightings,
   type RacingRun,
-} from '../../../project/description/racing-runs.js';
-import { chainOf, isAcquire, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
-import { leavesLockHeld } from '../../../project/description/sites/requests.js';
-import { findTokenBranch } from '../../../semantic/redis/optional-token.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { findFile, spanOf } from '../../../semantic/sources.js';
-import { lazy, once } from '../../../support/once.js';
-import type { Node, Span } from '../../../support/types.js';
-import { catchObstacle, Obstacle, type MovedRequest } from '../../plan/draft.js';
-import type { FixRequest } from '../../request.js';
-import type { SelectedLock } from './selection.js';
-import { isBetweenSteps } from './tighten/marker.js';
-import { closureOf, getOrInsert } from '../../../support/groups.js';
+} from '../../../project/description/racing-runs.ts';
+import { chainOf, isAcquire, pairedSitesOf, type Site } from '../../../project/description/sites/index.ts';
+import { leavesLockHeld } from '../../../project/description/sites/requests.ts';
+import { findTokenBranch } from '../../../semantic/redis/optional-token.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { findFile, spanOf } from '../../../semantic/sources.ts';
+import { lazy, once } from '../../../support/once.ts';
+import type { Node, Span } from '../../../support/types.ts';
+import { catchObstacle, Obstacle, type MovedRequest } from '../../plan/draft.ts';
+import type { FixRequest } from '../../request.ts';
+import type { SelectedLock } from './selection.ts';
+import { isBetweenSteps } from './tighten/marker.ts';
+import { closureOf, getOrInsert } from '../../../support/groups.ts';
 
 /** A request with the run that shows its race, and that verifies its fix. */
 export interface SelectedRequest extends RacingRun {

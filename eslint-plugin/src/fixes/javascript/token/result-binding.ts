@@ -1,6 +1,6 @@
 /** Rewrites the code around an acquire whose result changes from a yes or no to a token or lease. */
 import { contains } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/redis/commands.js';
+import { replyNode } from '../../../semantic/redis/commands.ts';
 import {
   holderOf,
   isCondition,
@@ -8,15 +8,15 @@ import {
   readsOfReply,
   widenTest,
   type Test,
-} from '../../../semantic/flow/reply-uses.js';
-import { commandAt, isTypeScript, sourceOf } from '../../../semantic/sources.js';
-import { wrapped } from '../../../semantic/syntax/ast.js';
-import { statementStartingWith } from '../../../semantic/syntax/statements.js';
-import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, Variable } from '../../../support/types.js';
-import { decline, tag, type DraftEdit } from '../../plan/draft.js';
-import { insertAfter, lines, prepend, replace, replaceRange } from '../text/edits.js';
-import type { TokenPlan } from './plan.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { commandAt, isTypeScript, sourceOf } from '../../../semantic/sources.ts';
+import { wrapped } from '../../../semantic/syntax/ast.ts';
+import { statementStartingWith } from '../../../semantic/syntax/statements.ts';
+import { isReassigned, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, Variable } from '../../../support/types.ts';
+import { decline, tag, type DraftEdit } from '../../plan/draft.ts';
+import { insertAfter, lines, prepend, replace, replaceRange } from '../text/edits.ts';
+import type { TokenPlan } from './plan.ts';
 
 export interface ResultBinding {
   readonly call: CallExpression;

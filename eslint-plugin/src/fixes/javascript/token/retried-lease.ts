@@ -7,9 +7,9 @@
  *     try { … } finally { await redis.del(key); }                  try { … } finally { await releaseLease(lease); }
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
-import type { Site } from '../../../project/description/sites/index.js';
-import { declaresOne } from '../../../project/description/uses/check-branches.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import type { Site } from '../../../project/description/sites/index.ts';
+import { declaresOne } from '../../../project/description/uses/check-branches.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
 import {
   holderOf,
   isCondition,
@@ -17,18 +17,18 @@ import {
   testsOf,
   widenTest,
   type Test,
-} from '../../../semantic/flow/reply-uses.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { nextStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import { declaratorOf, readsOf, writesOf } from '../../../semantic/syntax/variables.js';
-import type { Node, Variable } from '../../../support/types.js';
-import { tag, type DraftEdit } from '../../plan/draft.js';
-import { stringRef } from '../command/token-ref.js';
-import { insertBefore, lines, prepend, replace, replaceRange, withParentheses } from '../text/edits.js';
-import { isReleasedInFinally, matchLeaseTtl, writeTryAcquire } from './lease.js';
-import { TokenPlan } from './plan.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { isEmptyValue } from '../../../semantic/resolution/definitions.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { nextStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { declaratorOf, readsOf, writesOf } from '../../../semantic/syntax/variables.ts';
+import type { Node, Variable } from '../../../support/types.ts';
+import { tag, type DraftEdit } from '../../plan/draft.ts';
+import { stringRef } from '../command/token-ref.ts';
+import { insertBefore, lines, prepend, replace, replaceRange, withParentheses } from '../text/edits.ts';
+import { isReleasedInFinally, matchLeaseTtl, writeTryAcquire } from './lease.ts';
+import { TokenPlan } from './plan.ts';
 
 export interface RetriedLock {
   readonly acquire: JavaScriptUse;

@@ -1,7 +1,7 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
 import { isForcedName, withoutWordsOf } from 'lockproof-engine/vocabulary';
-import { followsFromKey } from '../../../project/description/uses/key-operands.js';
-import type { LockDescription } from '../../../project/description/lock.js';
+import { followsFromKey } from '../../../project/description/uses/key-operands.ts';
+import type { LockDescription } from '../../../project/description/lock.ts';
 import {
   chainOf,
   holdsOnEveryPath,
@@ -12,31 +12,31 @@ import {
   pairedSitesOf,
   withCallers,
   type Site,
-} from '../../../project/description/sites/index.js';
-import { findHoldingInstance } from '../../../project/description/sites/instance.js';
-import { expectsStoredValue } from '../../../project/description/sites/same-key.js';
+} from '../../../project/description/sites/index.ts';
+import { findHoldingInstance } from '../../../project/description/sites/instance.ts';
+import { expectsStoredValue } from '../../../project/description/sites/same-key.ts';
 import {
   isKeptPerProcess,
   isSharedState,
   sharesValue,
-} from '../../../project/description/sites/shared-state.js';
-import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
-import { asUse, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.js';
-import { withReaderFact } from '../../../project/description/uses/readers.js';
-import { onlyShowsValue } from '../../../project/description/uses/roles.js';
-import type { LockUse } from '../../../project/records/index.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
-import { placeOf } from '../../../semantic/syntax/place.js';
-import { conditionsAround, outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { closureOf } from '../../../support/groups.js';
-import { lazy } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
-import { hasTextValue } from '../command/stored-value.js';
-import { readsClockOrChance } from './plan.js';
-import type { SelectedRequest } from './requests.js';
+} from '../../../project/description/sites/shared-state.ts';
+import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.ts';
+import { asUse, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.ts';
+import { withReaderFact } from '../../../project/description/uses/readers.ts';
+import { onlyShowsValue } from '../../../project/description/uses/roles.ts';
+import type { LockUse } from '../../../project/records/index.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { activationOf, asParameter } from '../../../semantic/syntax/functions.ts';
+import { placeOf } from '../../../semantic/syntax/place.ts';
+import { conditionsAround, outcomeAt } from '../../../semantic/flow/reply-uses.ts';
+import { nodesIn } from '../../../semantic/sources.ts';
+import { closureOf } from '../../../support/groups.ts';
+import { lazy } from '../../../support/once.ts';
+import type { Node } from '../../../support/types.ts';
+import { hasTextValue } from '../command/stored-value.ts';
+import { readsClockOrChance } from './plan.ts';
+import type { SelectedRequest } from './requests.ts';
 
 export interface SelectedLock extends LockDescription {
   readonly reported: Node;

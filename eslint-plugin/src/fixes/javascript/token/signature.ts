@@ -8,14 +8,14 @@ import {
   listCalls,
   rivalsOf,
   type Search,
-} from '../../../project/description/sites/callers.js';
-import { calleeName, classOf, isCallOf, isClass, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { listHeritage, ownerOf } from '../../../semantic/types/contracts.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { invocationOf, parametersOf } from '../../../semantic/syntax/functions.js';
-import type { Input } from '../../../semantic/syntax/inputs.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { isForeignCall, moduleNameOf, referencesTo } from '../../../semantic/resolution/references.js';
+} from '../../../project/description/sites/callers.ts';
+import { calleeName, classOf, isCallOf, isClass, parentOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { listHeritage, ownerOf } from '../../../semantic/types/contracts.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { invocationOf, parametersOf } from '../../../semantic/syntax/functions.ts';
+import type { Input } from '../../../semantic/syntax/inputs.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { isForeignCall, moduleNameOf, referencesTo } from '../../../semantic/resolution/references.ts';
 import {
   fileOf,
   nodesByName,
@@ -24,23 +24,23 @@ import {
   projectOf,
   searchPrograms,
   textOf,
-} from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/syntax/statements.js';
-import { listMixedOverrides } from '../../../semantic/resolution/targets.js';
-import { readsOfName } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node, Program } from '../../../support/types.js';
-import { isPublished } from '../../../workspace/manifests.js';
-import { weighReason } from '../../plan/concerns.js';
-import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../plan/draft.js';
-import { isPrivate } from '../../../project/description/private-members.js';
-import { listSignatureUses } from '../tests/assertions.js';
+} from '../../../semantic/sources.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { listMixedOverrides } from '../../../semantic/resolution/targets.ts';
+import { readsOfName } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node, Program } from '../../../support/types.ts';
+import { isPublished } from '../../../workspace/manifests.ts';
+import { weighReason } from '../../plan/concerns.ts';
+import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../plan/draft.ts';
+import { isPrivate } from '../../../project/description/private-members.ts';
+import { listSignatureUses } from '../tests/assertions.ts';
 import {
   findComputedCall,
   findOtherDeclaration,
   readsArguments,
   takesAnyCount,
-} from '../../../project/description/premises/dependents.js';
-import { matching } from '../../../workspace/text-facts.js';
+} from '../../../project/description/premises/dependents.ts';
+import { matching } from '../../../workspace/text-facts.ts';
 
 /** A function, and the position of its token. */
 interface SignatureChange extends Omit<Input, 'option'> {

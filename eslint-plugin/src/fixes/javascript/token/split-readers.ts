@@ -4,13 +4,13 @@
  *     const stamp = `${who}/${Date.now()}`;          const stamp = `${who}/${Date.now()}/${randomUUID()}`;
  *     const [who, since] = stored.split('/');
  */
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import type { LockUse } from '../../../project/records/index.js';
-import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.js';
-import { constantTextOf, evaluateString } from '../../../semantic/strings/evaluate.js';
-import { calleeName, wrapped } from '../../../semantic/syntax/ast.js';
-import { chainedCall } from '../../../semantic/syntax/functions.js';
-import type { Node } from '../../../support/types.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import type { LockUse } from '../../../project/records/index.ts';
+import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.ts';
+import { constantTextOf, evaluateString } from '../../../semantic/strings/evaluate.ts';
+import { calleeName, wrapped } from '../../../semantic/syntax/ast.ts';
+import { chainedCall } from '../../../semantic/syntax/functions.ts';
+import type { Node } from '../../../support/types.ts';
 
 /** The separator at which a reader splits this value. Null if it does anything else with it, or may look behind its last part. */
 export function findSeparator(reader: JavaScriptUse | LockUse, value: Node): string | null {

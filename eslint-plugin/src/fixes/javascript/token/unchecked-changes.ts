@@ -1,15 +1,15 @@
 /** After a safe fix, the race is gone or a finding remains. A blind command that no checker has seen would leave neither. */
 import { isSameKey } from 'lockproof-engine';
-import type { FileLock, Locks, TracedCommand } from '../../../locks/index.js';
-import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
-import { patternOfKey } from '../../../project/records/uses.js';
-import { recordOf } from '../../../project/key-search/index.js';
-import type { OpenFile } from '../../../project/interfaces.js';
-import { spanOf } from '../../../semantic/sources.js';
-import { once } from '../../../support/once.js';
-import { overlaps } from '../../../support/spans.js';
-import type { Node } from '../../../support/types.js';
-import { addCaveats, caveatAt, unlessDeclined, type Draft } from '../../plan/draft.js';
+import type { FileLock, Locks, TracedCommand } from '../../../locks/index.ts';
+import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { patternOfKey } from '../../../project/records/uses.ts';
+import { recordOf } from '../../../project/key-search/index.ts';
+import type { OpenFile } from '../../../project/interfaces.ts';
+import { spanOf } from '../../../semantic/sources.ts';
+import { once } from '../../../support/once.ts';
+import { overlaps } from '../../../support/spans.ts';
+import type { Node } from '../../../support/types.ts';
+import { addCaveats, caveatAt, unlessDeclined, type Draft } from '../../plan/draft.ts';
 
 export function noteUncheckedChanges(file: OpenFile, lock: FileLock, draft: Draft): Draft {
   const use = unlessDeclined(() => findUses(file, lock))?.uses.find(

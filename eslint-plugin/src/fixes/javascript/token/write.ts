@@ -1,17 +1,17 @@
 /** Turns a plan into edits: each command gets the token that the plan names for it, however that token has got there. */
-import { isAcquire, usesAt, type Site } from '../../../project/description/sites/index.js';
-import { listPrecautions } from '../../../project/description/sites/precautions.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { tag, type Draft, type TaggedEdit } from '../../plan/draft.js';
-import { makeAtomic } from '../command/make-atomic.js';
-import type { LockContext } from '../command/match/plain.js';
-import { asStored } from '../command/stored-value.js';
-import { checkScriptReply } from '../command/write/loss.js';
-import { writeTokenAsValue } from '../command/write/plain.js';
-import { removeSlot } from './move/slots.js';
-import { branchOnToken } from './move/token-branch.js';
-import { TokenPlan } from './plan.js';
-import type { SelectedLock } from './selection.js';
+import { isAcquire, usesAt, type Site } from '../../../project/description/sites/index.ts';
+import { listPrecautions } from '../../../project/description/sites/precautions.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { tag, type Draft, type TaggedEdit } from '../../plan/draft.ts';
+import { makeAtomic } from '../command/make-atomic.ts';
+import type { LockContext } from '../command/match/plain.ts';
+import { asStored } from '../command/stored-value.ts';
+import { checkScriptReply } from '../command/write/loss.ts';
+import { writeTokenAsValue } from '../command/write/plain.ts';
+import { removeSlot } from './move/slots.ts';
+import { branchOnToken } from './move/token-branch.ts';
+import { TokenPlan } from './plan.ts';
+import type { SelectedLock } from './selection.ts';
 
 /** Adds the doubts about each command to the plan. @throws {Obstacle} if a command has no form */
 export function writePlan(

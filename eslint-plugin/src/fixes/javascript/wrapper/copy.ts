@@ -1,19 +1,19 @@
 /** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
-import { findAwaitingStatement } from '../../../project/description/uses/check-branches.js';
-import type { Site } from '../../../project/description/sites/index.js';
-import { wrapperAround } from '../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { isOptionalChain } from '../../../semantic/syntax/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import type { Signature } from '../../../semantic/types/contracts.js';
-import { isErrorHandled, isOptional, parametersOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { commandsIn, nodesIn, nodesOfType } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { isSkipped, type StringArgument } from '../../../semantic/flow/string-argument.js';
-import type { CallExpression, FunctionNode } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
-import { findKeysParameter, matchListParameter, type ListParameter } from './one-key.js';
-import { findWrapperDeclaration, type WrapperDeclaration } from './declaration.js';
+import { findAwaitingStatement } from '../../../project/description/uses/check-branches.ts';
+import type { Site } from '../../../project/description/sites/index.ts';
+import { wrapperAround } from '../../../project/description/uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { isOptionalChain } from '../../../semantic/syntax/ast.ts';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import type { Signature } from '../../../semantic/types/contracts.ts';
+import { isErrorHandled, isOptional, parametersOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { commandsIn, nodesIn, nodesOfType } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { isSkipped, type StringArgument } from '../../../semantic/flow/string-argument.ts';
+import type { CallExpression, FunctionNode } from '../../../support/types.ts';
+import { decline } from '../../plan/draft.ts';
+import { findKeysParameter, matchListParameter, type ListParameter } from './one-key.ts';
+import { findWrapperDeclaration, type WrapperDeclaration } from './declaration.ts';
 
 export interface WrapperCopy {
   readonly fn: FunctionNode;

@@ -1,16 +1,16 @@
 /** Finds where a copy of a wrapper can be declared, so that a caller reaches it as it reaches the original. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, functionOf, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
-import { declaredTypeOf, ownerOf, supertypesOf, type Signature } from '../../../semantic/types/contracts.js';
-import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { invocationOf } from '../../../semantic/syntax/functions.js';
-import { DISPATCH } from '../../../semantic/reach.js';
-import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import { isPrivate } from '../../../project/description/private-members.js';
-import { requireSource } from '../import/syntax.js';
+import { calledOn, calleeName, functionOf, stringValue, unwrap } from '../../../semantic/syntax/ast.ts';
+import { declaredTypeOf, ownerOf, supertypesOf, type Signature } from '../../../semantic/types/contracts.ts';
+import { select, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { invocationOf } from '../../../semantic/syntax/functions.ts';
+import { DISPATCH } from '../../../semantic/reach.ts';
+import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.ts';
+import { isPrivate } from '../../../project/description/private-members.ts';
+import { requireSource } from '../import/syntax.ts';
 
 export interface WrapperDeclaration {
   /** The statement or member to copy. */

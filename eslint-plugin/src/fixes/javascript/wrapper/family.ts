@@ -5,9 +5,9 @@
 
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import type { Site } from '../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calleeName, isClass, unwrap } from '../../../semantic/syntax/ast.js';
+import type { Site } from '../../../project/description/sites/index.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { calleeName, isClass, unwrap } from '../../../semantic/syntax/ast.ts';
 import {
   listSignatures,
   maySatisfy,
@@ -16,10 +16,10 @@ import {
   subtypesOf,
   supertypesOf,
   type Signature,
-} from '../../../semantic/types/contracts.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { parametersOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { DECLARED } from '../../../semantic/reach.js';
+} from '../../../semantic/types/contracts.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { parametersOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { DECLARED } from '../../../semantic/reach.ts';
 import {
   fileOf,
   isTypeScript,
@@ -27,23 +27,23 @@ import {
   openProgram,
   projectOf,
   searchPrograms,
-} from '../../../semantic/sources.js';
-import { targetsOf } from '../../../semantic/resolution/targets.js';
-import { getOrInsert } from '../../../support/groups.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { isPublished } from '../../../workspace/manifests.js';
-import { caveatAt, caveatAtStub, decline, type Caveat } from '../../plan/draft.js';
-import { forwardToMember } from './stub-members.js';
-import { isMember } from '../../../project/description/tests/stubs.js';
-import { isOneString, matchKeyArguments, type KeyArgument } from './forwarded-keys.js';
-import { matchImplementation, type Implementation } from './implementations.js';
-import { matchOtherList, type ListParameter } from './one-key.js';
+} from '../../../semantic/sources.ts';
+import { targetsOf } from '../../../semantic/resolution/targets.ts';
+import { getOrInsert } from '../../../support/groups.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { isPublished } from '../../../workspace/manifests.ts';
+import { caveatAt, caveatAtStub, decline, type Caveat } from '../../plan/draft.ts';
+import { forwardToMember } from './stub-members.ts';
+import { isMember } from '../../../project/description/tests/stubs.ts';
+import { isOneString, matchKeyArguments, type KeyArgument } from './forwarded-keys.ts';
+import { matchImplementation, type Implementation } from './implementations.ts';
+import { matchOtherList, type ListParameter } from './one-key.ts';
 import {
   declarationOfSignature,
   findCopy,
   findWrapperDeclaration,
   type WrapperDeclaration,
-} from './declaration.js';
+} from './declaration.ts';
 import {
   gainsResult,
   matchWrapperCopy,
@@ -51,7 +51,7 @@ import {
   takesToken,
   tokenPositionOf,
   type WrapperCopy,
-} from './copy.js';
+} from './copy.ts';
 
 export interface WrapperFamily {
   /** How a call imports its function by name, for the calls that do. */

@@ -5,19 +5,19 @@
  *       return adapter.del(keys.map(full));   return adapter.delIfOwner(full(key), token);
  */
 import { contains } from 'lockproof-engine/syntax';
-import type { Site } from '../../../project/description/sites/index.js';
-import { unpackKey } from '../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { withoutSpread } from '../../../semantic/flow/key-lists.js';
-import { findStringArgument } from '../../../semantic/flow/string-argument.js';
-import { isTypeScript } from '../../../semantic/sources.js';
-import { hasSpreadArgument, parametersOf, patternOf } from '../../../semantic/syntax/functions.js';
-import { bindingOf, variableNamesIn } from '../../../semantic/syntax/variables.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
-import type { Implementation } from './implementations.js';
-import { findKeysParameter, findPassedList, matchListParameter, type ListParameter } from './one-key.js';
+import type { Site } from '../../../project/description/sites/index.ts';
+import { unpackKey } from '../../../project/description/uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { withoutSpread } from '../../../semantic/flow/key-lists.ts';
+import { findStringArgument } from '../../../semantic/flow/string-argument.ts';
+import { isTypeScript } from '../../../semantic/sources.ts';
+import { hasSpreadArgument, parametersOf, patternOf } from '../../../semantic/syntax/functions.ts';
+import { bindingOf, variableNamesIn } from '../../../semantic/syntax/variables.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { decline } from '../../plan/draft.ts';
+import type { Implementation } from './implementations.ts';
+import { findKeysParameter, findPassedList, matchListParameter, type ListParameter } from './one-key.ts';
 
 /** How a call passes the lock's key. */
 export interface KeyArgument {

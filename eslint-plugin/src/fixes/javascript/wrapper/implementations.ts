@@ -6,23 +6,23 @@
  *     del(key) { this.items.delete(key); }                stands in for Redis
  */
 import { functionName } from 'lockproof-engine/syntax';
-import { isAcquire, pairedSitesOf, usesAt, type Site } from '../../../project/description/sites/index.js';
-import { valueParameterOf, wrapperAround } from '../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calledOn, calleeName } from '../../../semantic/syntax/ast.js';
-import { isCollection } from '../../../semantic/redis/clients.js';
-import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
-import { resultsOf } from '../../../semantic/syntax/functions.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { commandAt, commandsIn, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { argumentOfSerialiser } from '../../../semantic/flow/string-argument.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { targetsOf } from '../../../semantic/resolution/targets.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { caveatAt, decline, type Caveat } from '../../plan/draft.js';
+import { isAcquire, pairedSitesOf, usesAt, type Site } from '../../../project/description/sites/index.ts';
+import { valueParameterOf, wrapperAround } from '../../../project/description/uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { calledOn, calleeName } from '../../../semantic/syntax/ast.ts';
+import { isCollection } from '../../../semantic/redis/clients.ts';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { isEmptyValue } from '../../../semantic/resolution/definitions.ts';
+import { resultsOf } from '../../../semantic/syntax/functions.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { commandAt, commandsIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { argumentOfSerialiser } from '../../../semantic/flow/string-argument.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { targetsOf } from '../../../semantic/resolution/targets.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { caveatAt, decline, type Caveat } from '../../plan/draft.ts';
 
 export type Implementation = { readonly fn: FunctionNode } & (
   | { readonly kind: 'sends'; readonly command: RedisCommand }

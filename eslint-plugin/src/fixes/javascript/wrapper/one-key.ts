@@ -7,23 +7,23 @@
  *       await redis.del(keys);            await releaseLease(redis, key, token);
  */
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { mayBeList, suitsRuntime } from '../../../project/description/uses/key-operands.js';
-import { pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
-import { getsAcquiredKey } from '../../../project/description/sites/same-key.js';
-import { keyParameterOf } from '../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { findIteratedList, findMappedList } from '../../../semantic/flow/key-lists.js';
-import { branchOf, formOf, type StringArgument } from '../../../semantic/flow/string-argument.js';
-import { logCallAround } from '../../../semantic/flow/trace.js';
-import { commandsIn, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { parametersOf } from '../../../semantic/syntax/functions.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { asConstant, bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Signature } from '../../../semantic/types/contracts.js';
-import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
+import { mayBeList, suitsRuntime } from '../../../project/description/uses/key-operands.ts';
+import { pairedSitesOf, type Site } from '../../../project/description/sites/index.ts';
+import { getsAcquiredKey } from '../../../project/description/sites/same-key.ts';
+import { keyParameterOf } from '../../../project/description/uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { findIteratedList, findMappedList } from '../../../semantic/flow/key-lists.ts';
+import { branchOf, formOf, type StringArgument } from '../../../semantic/flow/string-argument.ts';
+import { logCallAround } from '../../../semantic/flow/trace.ts';
+import { commandsIn, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.ts';
+import { parametersOf } from '../../../semantic/syntax/functions.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { asConstant, bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { Signature } from '../../../semantic/types/contracts.ts';
+import { hasType, mayHaveType } from '../../../semantic/types/infer.ts';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.ts';
+import { decline } from '../../plan/draft.ts';
 
 /** A parameter for a list of keys, and what its function does with that list apart from sending it. */
 export interface ListParameter {

@@ -1,12 +1,12 @@
 /** Adds a method to a hand-written double. The method reaches the double's stubs through `this`, so it also sees those that a test replaces. */
-import { isTypeScript, sourceOf, textOf } from '../../../semantic/sources.js';
-import { isOptional } from '../../../semantic/syntax/functions.js';
-import type { CallExpression, TSESTree } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { endOfLine } from '../import/text.js';
-import { append, block, indent, insertAfter, insertAt, lines, replaceRange } from '../text/edits.js';
-import type { Member } from '../../../project/description/tests/stubs.js';
-import { isUsedByApplication } from '../../../project/description/tests/test-files.js';
+import { isTypeScript, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { isOptional } from '../../../semantic/syntax/functions.ts';
+import type { CallExpression, TSESTree } from '../../../support/types.ts';
+import type { DraftEdit } from '../../plan/draft.ts';
+import { endOfLine } from '../import/text.ts';
+import { append, block, indent, insertAfter, insertAt, lines, replaceRange } from '../text/edits.ts';
+import type { Member } from '../../../project/description/tests/stubs.ts';
+import { isUsedByApplication } from '../../../project/description/tests/test-files.ts';
 
 /** Null if the double cannot take another member. In TypeScript, the new one need not fit its type. */
 export function addMethod(beside: Member, code: string): DraftEdit[] | null {

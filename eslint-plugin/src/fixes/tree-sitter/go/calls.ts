@@ -1,13 +1,13 @@
 /** Go fixes that change a single call. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { methodOf } from '../../../frontends/go/commands.js';
-import { resultsOf, type GoFile } from '../../../frontends/go/file.js';
-import { argumentsOf, closest, contains, field } from '../../../frontends/syntax.js';
-import { Obstacle, type PreviewDraft } from '../../plan/draft.js';
-import { findOperandDefinitions, findReferences, freeName } from '../bindings.js';
-import { removeDeadVariables } from '../dead-code.js';
-import { obstacleAt, type Dialect } from '../dialect.js';
-import { replace, replaceStatement } from '../edits.js';
+import { methodOf } from '../../../frontends/go/commands.ts';
+import { resultsOf, type GoFile } from '../../../frontends/go/file.ts';
+import { argumentsOf, closest, contains, field } from '../../../frontends/syntax.ts';
+import { Obstacle, type PreviewDraft } from '../../plan/draft.ts';
+import { findOperandDefinitions, findReferences, freeName } from '../bindings.ts';
+import { removeDeadVariables } from '../dead-code.ts';
+import { obstacleAt, type Dialect } from '../dialect.ts';
+import { replace, replaceStatement } from '../edits.ts';
 import {
   discardingStatement,
   enclosingFunction,
@@ -15,12 +15,12 @@ import {
   methodName,
   scopeOf,
   statementOf,
-} from '../nodes.js';
-import { assertNoCleanUpAfter, removeLateExpire } from '../statements.js';
-import { identifyGoClient } from './client.js';
-import { findCallerWithDeadline } from './deadlines.js';
-import { logPackage } from './templates.js';
-import { contextOf, createGoWriter, type GoWriter } from './writer.js';
+} from '../nodes.ts';
+import { assertNoCleanUpAfter, removeLateExpire } from '../statements.ts';
+import { identifyGoClient } from './client.ts';
+import { findCallerWithDeadline } from './deadlines.ts';
+import { logPackage } from './templates.ts';
+import { contextOf, createGoWriter, type GoWriter } from './writer.ts';
 
 export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): PreviewDraft | null {
   const writer = createGoWriter(dialect, file);

@@ -1,13 +1,13 @@
 /** Identifies the library of a Go receiver from declared types. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { readNeighbours } from '../../../frontends/files.js';
-import { listImports } from '../../../frontends/go/aliases.js';
-import { itemsOf, receiverOf, type GoFile } from '../../../frontends/go/file.js';
-import { childrenOf, closest, field } from '../../../frontends/syntax.js';
-import { binderOf, findDefinitions, findTopLevel } from '../bindings.js';
-import type { Source } from '../dialect.js';
-import { hasWord } from '../edits.js';
-import { enclosingFunction, methodName, nameOf, scopeOf } from '../nodes.js';
+import { readNeighbours } from '../../../frontends/files.ts';
+import { listImports } from '../../../frontends/go/aliases.ts';
+import { itemsOf, receiverOf, type GoFile } from '../../../frontends/go/file.ts';
+import { childrenOf, closest, field } from '../../../frontends/syntax.ts';
+import { binderOf, findDefinitions, findTopLevel } from '../bindings.ts';
+import type { Source } from '../dialect.ts';
+import { hasWord } from '../edits.ts';
+import { enclosingFunction, methodName, nameOf, scopeOf } from '../nodes.ts';
 
 export interface GoClient {
   readonly library: 'go-redis' | 'redigo';

@@ -1,14 +1,14 @@
 /** A release function that takes a context serves all its callers, so detaching the context inside it changes each of them. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { isNeverCancelled, usesRequestContext } from '../../../frontends/go/contexts.js';
-import { resolveValue } from '../../../frontends/go/definitions.js';
-import type { GoFile } from '../../../frontends/go/file.js';
-import { argumentsOf, contains, field } from '../../../frontends/syntax.js';
-import { pointAt } from '../../../project/key-search/mentions.js';
-import type { Span } from '../../../support/types.js';
-import { findDefinitions, listOtherFiles } from '../bindings.js';
-import { spanOf, type Source } from '../dialect.js';
-import { callOf, findMentions, scopeOf } from '../nodes.js';
+import { isNeverCancelled, usesRequestContext } from '../../../frontends/go/contexts.ts';
+import { resolveValue } from '../../../frontends/go/definitions.ts';
+import type { GoFile } from '../../../frontends/go/file.ts';
+import { argumentsOf, contains, field } from '../../../frontends/syntax.ts';
+import { pointAt } from '../../../project/key-search/mentions.ts';
+import type { Span } from '../../../support/types.ts';
+import { findDefinitions, listOtherFiles } from '../bindings.ts';
+import { spanOf, type Source } from '../dialect.ts';
+import { callOf, findMentions, scopeOf } from '../nodes.ts';
 
 /** A use of the function around a release that may pass a context made for that release. Null if the context is no parameter. */
 export function findCallerWithDeadline(

@@ -1,15 +1,15 @@
 /** Adds and removes Go imports. The compiler rejects an unused import as well as a missing one. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { readNeighbours } from '../../../frontends/files.js';
-import { defaultPackageName, type ImportSpec } from '../../../frontends/go/aliases.js';
-import type { GoFile } from '../../../frontends/go/file.js';
-import { groupBy } from '../../../support/groups.js';
-import { Obstacle } from '../../plan/draft.js';
-import type { Edit } from '../../result.js';
-import { findDefinitions, findTopLevel } from '../bindings.js';
-import type { Source } from '../dialect.js';
-import { hasWord, insertAfter, insertAt, insertBefore, isReplaced, removeLine, replace } from '../edits.js';
-import { findMentions, scopeOf } from '../nodes.js';
+import { readNeighbours } from '../../../frontends/files.ts';
+import { defaultPackageName, type ImportSpec } from '../../../frontends/go/aliases.ts';
+import type { GoFile } from '../../../frontends/go/file.ts';
+import { groupBy } from '../../../support/groups.ts';
+import { Obstacle } from '../../plan/draft.ts';
+import type { Edit } from '../../result.ts';
+import { findDefinitions, findTopLevel } from '../bindings.ts';
+import type { Source } from '../dialect.ts';
+import { hasWord, insertAfter, insertAt, insertBefore, isReplaced, removeLine, replace } from '../edits.ts';
+import { findMentions, scopeOf } from '../nodes.ts';
 
 const isStandard = (path: string): boolean => !path.split('/')[0]?.includes('.');
 

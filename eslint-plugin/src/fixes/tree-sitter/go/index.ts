@@ -1,19 +1,19 @@
 /** Fixes in Go, for go-redis and redigo. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { readNeighbours } from '../../../frontends/files.js';
-import { COMMANDS } from '../../../frontends/go/clients.js';
-import { methodOf } from '../../../frontends/go/commands.js';
-import { indexFile, type GoFile } from '../../../frontends/go/file.js';
-import { packagesFor } from '../../../frontends/go/module.js';
-import { packageOf } from '../../../frontends/go/package.js';
-import { closest } from '../../../frontends/syntax.js';
-import { createTree } from '../../../frontends/tree.js';
-import { obstacleAt, REWRITABLE, type Command, type Dialect, type Source } from '../dialect.js';
-import { hasWord } from '../edits.js';
-import { methodName, scopeOf } from '../nodes.js';
-import { fixGoCall } from './calls.js';
-import { identifyGoClient } from './client.js';
-import { createGoWriter } from './writer.js';
+import { readNeighbours } from '../../../frontends/files.ts';
+import { COMMANDS } from '../../../frontends/go/clients.ts';
+import { methodOf } from '../../../frontends/go/commands.ts';
+import { indexFile, type GoFile } from '../../../frontends/go/file.ts';
+import { packagesFor } from '../../../frontends/go/module.ts';
+import { packageOf } from '../../../frontends/go/package.ts';
+import { closest } from '../../../frontends/syntax.ts';
+import { createTree } from '../../../frontends/tree.ts';
+import { obstacleAt, REWRITABLE, type Command, type Dialect, type Source } from '../dialect.ts';
+import { hasWord } from '../edits.ts';
+import { methodName, scopeOf } from '../nodes.ts';
+import { fixGoCall } from './calls.ts';
+import { identifyGoClient } from './client.ts';
+import { createGoWriter } from './writer.ts';
 
 function readCommand(call: Syntax, file: GoFile): Command | null {
   const method = methodOf(call, file);

@@ -1,8 +1,8 @@
 /** The helper functions that Go fixes add. Each returns the same types as the command that it replaces. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { guardedScript, type HelperTemplate } from '../helpers.js';
-import type { GoClient } from './client.js';
-import { GoImports } from './imports.js';
+import { guardedScript, type HelperTemplate } from '../helpers.ts';
+import type { GoClient } from './client.ts';
+import { GoImports } from './imports.ts';
 
 const LOGRUS = 'github.com/sirupsen/logrus';
 

@@ -1,20 +1,20 @@
 /** Writes one Go draft. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { readNeighbours } from '../../../frontends/files.js';
-import { mayBeCancelled } from '../../../frontends/go/contexts.js';
-import { isAnyContext, type GoFile } from '../../../frontends/go/file.js';
-import { findModule } from '../../../frontends/go/module.js';
-import { argumentsOf } from '../../../frontends/syntax.js';
-import { basename } from '../../../workspace/files.js';
-import { mayContainLock } from '../../../workspace/prefilter.js';
-import { obstacleAt, type Source, type Writer } from '../dialect.js';
-import { insertAt } from '../edits.js';
-import { containsCode, Helpers, type HelperTemplate } from '../helpers.js';
-import { methodName } from '../nodes.js';
-import { identifyGoClient } from './client.js';
-import { findCallerWithDeadline } from './deadlines.js';
-import { GoImports } from './imports.js';
-import { guardTemplate, tokenTemplate } from './templates.js';
+import { readNeighbours } from '../../../frontends/files.ts';
+import { mayBeCancelled } from '../../../frontends/go/contexts.ts';
+import { isAnyContext, type GoFile } from '../../../frontends/go/file.ts';
+import { findModule } from '../../../frontends/go/module.ts';
+import { argumentsOf } from '../../../frontends/syntax.ts';
+import { basename } from '../../../workspace/files.ts';
+import { mayContainLock } from '../../../workspace/prefilter.ts';
+import { obstacleAt, type Source, type Writer } from '../dialect.ts';
+import { insertAt } from '../edits.ts';
+import { containsCode, Helpers, type HelperTemplate } from '../helpers.ts';
+import { methodName } from '../nodes.ts';
+import { identifyGoClient } from './client.ts';
+import { findCallerWithDeadline } from './deadlines.ts';
+import { GoImports } from './imports.ts';
+import { guardTemplate, tokenTemplate } from './templates.ts';
 
 const UUID = 'github.com/google/uuid';
 

@@ -1,11 +1,11 @@
 /** Java fixes that change a single call. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { clientOf } from '../../../frontends/java/commands.js';
-import { argumentsOf, callAt, closest, field } from '../../../frontends/syntax.js';
-import { Obstacle, type Caveat, type PreviewDraft } from '../../plan/draft.js';
-import type { Dialect } from '../dialect.js';
-import { appendItem, indentUnit, replace } from '../edits.js';
-import { discardingStatement, inSameFunction, methodName } from '../nodes.js';
+import { clientOf } from '../../../frontends/java/commands.ts';
+import { argumentsOf, callAt, closest, field } from '../../../frontends/syntax.ts';
+import { Obstacle, type Caveat, type PreviewDraft } from '../../plan/draft.ts';
+import type { Dialect } from '../dialect.ts';
+import { appendItem, indentUnit, replace } from '../edits.ts';
+import { discardingStatement, inSameFunction, methodName } from '../nodes.ts';
 import {
   assertNoCleanUpAfter,
   BUSY_MESSAGE,
@@ -14,9 +14,9 @@ import {
   throwWhenBusy,
   warnWhenLost,
   type ReplySyntax,
-} from '../statements.js';
-import { libraryOf, typeOfExpression } from './types.js';
-import { createJavaWriter, type JavaWriter } from './writer.js';
+} from '../statements.ts';
+import { libraryOf, typeOfExpression } from './types.ts';
+import { createJavaWriter, type JavaWriter } from './writer.ts';
 
 export function fixJavaCall(call: Syntax, dialect: Dialect): PreviewDraft | null {
   const writer = createJavaWriter(dialect);

@@ -1,9 +1,9 @@
 /** Adds Java imports in order. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { childrenOf } from '../../../frontends/syntax.js';
-import type { Edit } from '../../result.js';
-import { insertAfter, insertAt } from '../edits.js';
-import { findMentions } from '../nodes.js';
+import { childrenOf } from '../../../frontends/syntax.ts';
+import type { Edit } from '../../result.ts';
+import { insertAfter, insertAt } from '../edits.ts';
+import { findMentions } from '../nodes.ts';
 
 export class JavaImports {
   private readonly added = new Set<string>();

@@ -1,13 +1,13 @@
 /** Fixes in Java, for Spring's templates, Jedis, Lettuce and Redisson. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { COMMANDS } from '../../../frontends/java/clients.js';
-import { clientOf } from '../../../frontends/java/commands.js';
-import { argumentsOf, closest, field } from '../../../frontends/syntax.js';
-import { obstacleAt, REWRITABLE, type Command, type Dialect, type Source } from '../dialect.js';
-import { methodName, scopeOf, statementOf } from '../nodes.js';
-import { fixJavaCall } from './calls.js';
-import { encodingOf, isString, libraryOf, typeOfExpression } from './types.js';
-import { createJavaWriter } from './writer.js';
+import { COMMANDS } from '../../../frontends/java/clients.ts';
+import { clientOf } from '../../../frontends/java/commands.ts';
+import { argumentsOf, closest, field } from '../../../frontends/syntax.ts';
+import { obstacleAt, REWRITABLE, type Command, type Dialect, type Source } from '../dialect.ts';
+import { methodName, scopeOf, statementOf } from '../nodes.ts';
+import { fixJavaCall } from './calls.ts';
+import { encodingOf, isString, libraryOf, typeOfExpression } from './types.ts';
+import { createJavaWriter } from './writer.ts';
 
 function readCommand(call: Syntax): Command | null {
   const receiver = field(call, 'object');

@@ -1,10 +1,10 @@
 /** The helper method that Java fixes add. It returns the same type as the command that it replaces. */
-import { Obstacle } from '../../plan/draft.js';
-import type { Command } from '../dialect.js';
-import { guardedScript, type HelperTemplate } from '../helpers.js';
-import { JavaImports } from './imports.js';
-import { libraryOf, typeOfExpression, type JavaLibrary } from './types.js';
-import type { JavaWriter } from './writer.js';
+import { Obstacle } from '../../plan/draft.ts';
+import type { Command } from '../dialect.ts';
+import { guardedScript, type HelperTemplate } from '../helpers.ts';
+import { JavaImports } from './imports.ts';
+import { libraryOf, typeOfExpression, type JavaLibrary } from './types.ts';
+import type { JavaWriter } from './writer.ts';
 
 /** The statement that runs `script`, by library. */
 const RUN_SCRIPT: Readonly<Record<JavaLibrary, (imports: JavaImports, args: string) => string>> = {

@@ -1,9 +1,9 @@
 /** Declared types in a Java file. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { initializerOf } from '../../../frontends/java/file.js';
-import { childrenOf, field } from '../../../frontends/syntax.js';
-import { binderOf, findDefinitions } from '../bindings.js';
-import { calleeText, findFunctions, scopeOf } from '../nodes.js';
+import { initializerOf } from '../../../frontends/java/file.ts';
+import { childrenOf, field } from '../../../frontends/syntax.ts';
+import { binderOf, findDefinitions } from '../bindings.ts';
+import { calleeText, findFunctions, scopeOf } from '../nodes.ts';
 
 /** The type of a variable, field or own method call, without spaces; empty if it is unknown or ambiguous. */
 export function typeOfExpression(node: Syntax): string {

@@ -1,15 +1,15 @@
 /** Writes one Java draft. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { isStatic } from '../../../frontends/java/file.js';
-import { childrenOf, contains, field } from '../../../frontends/syntax.js';
-import { Obstacle } from '../../plan/draft.js';
-import { obstacleAt, type Command, type LoggingWriter, type Source } from '../dialect.js';
-import { indentUnit, insertAt, reindent } from '../edits.js';
-import { Helpers } from '../helpers.js';
-import { isNull, nameOf } from '../nodes.js';
-import { JavaImports } from './imports.js';
-import { javaGuardTemplate } from './templates.js';
-import { typeOfExpression } from './types.js';
+import { isStatic } from '../../../frontends/java/file.ts';
+import { childrenOf, contains, field } from '../../../frontends/syntax.ts';
+import { Obstacle } from '../../plan/draft.ts';
+import { obstacleAt, type Command, type LoggingWriter, type Source } from '../dialect.ts';
+import { indentUnit, insertAt, reindent } from '../edits.ts';
+import { Helpers } from '../helpers.ts';
+import { isNull, nameOf } from '../nodes.ts';
+import { JavaImports } from './imports.ts';
+import { javaGuardTemplate } from './templates.ts';
+import { typeOfExpression } from './types.ts';
 
 export interface JavaWriter extends LoggingWriter {
   readonly imports: JavaImports;

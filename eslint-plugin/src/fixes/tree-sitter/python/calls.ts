@@ -1,12 +1,12 @@
 /** Python fixes that change a single call. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { valuesOf } from '../../../frontends/python/replies.js';
-import { argumentsOf, field } from '../../../frontends/syntax.js';
-import { Obstacle, type Caveat, type PreviewDraft } from '../../plan/draft.js';
-import type { Edit } from '../../result.js';
-import type { Dialect } from '../dialect.js';
-import { appendItem, indentUnit, insertAt, replace } from '../edits.js';
-import { methodName, withAwait } from '../nodes.js';
+import { valuesOf } from '../../../frontends/python/replies.ts';
+import { argumentsOf, field } from '../../../frontends/syntax.ts';
+import { Obstacle, type Caveat, type PreviewDraft } from '../../plan/draft.ts';
+import type { Edit } from '../../result.ts';
+import type { Dialect } from '../dialect.ts';
+import { appendItem, indentUnit, insertAt, replace } from '../edits.ts';
+import { methodName, withAwait } from '../nodes.ts';
 import {
   BUSY_MESSAGE,
   releaseWhenHeld,
@@ -14,9 +14,9 @@ import {
   throwWhenBusy,
   warnWhenLost,
   type ReplySyntax,
-} from '../statements.js';
-import { useDjangoRedisLock } from './django.js';
-import { awaitPrefix, createPythonWriter } from './writer.js';
+} from '../statements.ts';
+import { useDjangoRedisLock } from './django.ts';
+import { awaitPrefix, createPythonWriter } from './writer.ts';
 
 const TTL_LIMIT_SECONDS = 600;
 

@@ -1,11 +1,11 @@
 /** Identifies a Python receiver by following assignments, annotations, return values and imports. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { moduleFinder } from '../../../frontends/python/imports.js';
-import { childrenOf, field } from '../../../frontends/syntax.js';
-import { binderOf, isDeclaredGlobal } from '../bindings.js';
-import type { Source } from '../dialect.js';
-import { enclosingClass, enclosingFunction, findMentions, isNull, nameOf, scopeOf } from '../nodes.js';
-import { listPythonImports } from './imports.js';
+import { moduleFinder } from '../../../frontends/python/imports.ts';
+import { childrenOf, field } from '../../../frontends/syntax.ts';
+import { binderOf, isDeclaredGlobal } from '../bindings.ts';
+import type { Source } from '../dialect.ts';
+import { enclosingClass, enclosingFunction, findMentions, isNull, nameOf, scopeOf } from '../nodes.ts';
+import { listPythonImports } from './imports.ts';
 
 /** `untyped` is a parameter without an annotation. */
 type ClientKind = 'djangoCache' | 'other' | 'redis' | 'untyped';

@@ -1,14 +1,14 @@
 /** Django's cache cannot compare and delete, but the django-redis backend has a lock. */
-import { argumentsOf, closest } from '../../../frontends/syntax.js';
-import type { PreviewDraft } from '../../plan/draft.js';
-import { freeName } from '../bindings.js';
-import { findDeclarationPoint } from '../carriers.js';
-import type { Dialect, Source } from '../dialect.js';
-import { insertBefore, replace } from '../edits.js';
-import { discardingStatement, inSameFunction, isNull, methodName, scopeOf, statementOf } from '../nodes.js';
-import { assertNoCleanUpAfter } from '../statements.js';
-import { readLock } from '../uses.js';
-import { classifyReceiver } from './client.js';
+import { argumentsOf, closest } from '../../../frontends/syntax.ts';
+import type { PreviewDraft } from '../../plan/draft.ts';
+import { freeName } from '../bindings.ts';
+import { findDeclarationPoint } from '../carriers.ts';
+import type { Dialect, Source } from '../dialect.ts';
+import { insertBefore, replace } from '../edits.ts';
+import { discardingStatement, inSameFunction, isNull, methodName, scopeOf, statementOf } from '../nodes.ts';
+import { assertNoCleanUpAfter } from '../statements.ts';
+import { readLock } from '../uses.ts';
+import { classifyReceiver } from './client.ts';
 
 /** True if django-redis is the only cache backend that the project names. */
 function usesDjangoRedis({ file: { project } }: Source): boolean {

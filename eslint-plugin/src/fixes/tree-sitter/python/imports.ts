@@ -1,11 +1,11 @@
 /** Adds and removes Python imports. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { STANDARD_MODULE } from '../../../frontends/python/imports.js';
-import { childrenOf, contains, field } from '../../../frontends/syntax.js';
-import { Obstacle } from '../../plan/draft.js';
-import type { Edit } from '../../result.js';
-import { binderOf, findReferences } from '../bindings.js';
-import { insertAt, removeLine, staysInUse } from '../edits.js';
+import { STANDARD_MODULE } from '../../../frontends/python/imports.ts';
+import { childrenOf, contains, field } from '../../../frontends/syntax.ts';
+import { Obstacle } from '../../plan/draft.ts';
+import type { Edit } from '../../result.ts';
+import { binderOf, findReferences } from '../bindings.ts';
+import { insertAt, removeLine, staysInUse } from '../edits.ts';
 
 interface PythonImport {
   readonly statement: Syntax;

@@ -1,13 +1,13 @@
 /** Fixes in Python, for redis-py with and without asyncio. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { CACHE, COMMANDS } from '../../../frontends/python/clients.js';
-import { argumentFor } from '../../../frontends/python/commands.js';
-import { argumentsOf, field } from '../../../frontends/syntax.js';
-import { obstacleAt, REWRITABLE, spanOf, type Command, type Dialect, type Source } from '../dialect.js';
-import { methodName } from '../nodes.js';
-import { fixPythonCall } from './calls.js';
-import { classifyReceiver } from './client.js';
-import { awaitPrefix, createPythonWriter } from './writer.js';
+import { CACHE, COMMANDS } from '../../../frontends/python/clients.ts';
+import { argumentFor } from '../../../frontends/python/commands.ts';
+import { argumentsOf, field } from '../../../frontends/syntax.ts';
+import { obstacleAt, REWRITABLE, spanOf, type Command, type Dialect, type Source } from '../dialect.ts';
+import { methodName } from '../nodes.ts';
+import { fixPythonCall } from './calls.ts';
+import { classifyReceiver } from './client.ts';
+import { awaitPrefix, createPythonWriter } from './writer.ts';
 
 function readCommand(call: Syntax): Command | null {
   const client = field(field(call, 'function') ?? call, 'object');

@@ -1,12 +1,12 @@
 /** Writes one Python draft. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { valuesOf } from '../../../frontends/python/replies.js';
-import { argumentsOf, childrenOf } from '../../../frontends/syntax.js';
-import { obstacleAt, type Command, type LoggingWriter, type Source } from '../dialect.js';
-import { indentUnit, insertAt, reindent, withLeadingComments } from '../edits.js';
-import { guardedScript, Helpers, type HelperTemplate } from '../helpers.js';
-import { methodName } from '../nodes.js';
-import { PythonImports } from './imports.js';
+import { valuesOf } from '../../../frontends/python/replies.ts';
+import { argumentsOf, childrenOf } from '../../../frontends/syntax.ts';
+import { obstacleAt, type Command, type LoggingWriter, type Source } from '../dialect.ts';
+import { indentUnit, insertAt, reindent, withLeadingComments } from '../edits.ts';
+import { guardedScript, Helpers, type HelperTemplate } from '../helpers.ts';
+import { methodName } from '../nodes.ts';
+import { PythonImports } from './imports.ts';
 
 const MODULE_LOGGER =
   /^(\w+)(?:: [\w.]+)? = [\w.]*get_?(?:task_)?logger\(|^from loguru import (logger)\s*$/im;

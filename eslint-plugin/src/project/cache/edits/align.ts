@@ -1,8 +1,8 @@
 /** Compares two versions of a script, declaration by declaration. It decides nothing: `index.ts` judges the differences. */
-import { membersIn, type Parts } from '../../../frontends/parse/parts.js';
-import { groupBy } from '../../../support/groups.js';
-import type { Node, Program, Range, TSESTree } from '../../../support/types.js';
-import { countLeading } from '../../../frontends/parse/lines.js';
+import { membersIn, type Parts } from '../../../frontends/parse/parts.ts';
+import { groupBy } from '../../../support/groups.ts';
+import type { Node, Program, Range, TSESTree } from '../../../support/types.ts';
+import { countLeading } from '../../../frontends/parse/lines.ts';
 
 export interface Version {
   readonly text: string;

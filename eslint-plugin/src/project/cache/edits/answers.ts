@@ -2,15 +2,15 @@
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { collect, type Read } from 'lockproof-engine/reads';
 import { findScan } from 'lockproof-engine/scans';
-import type { Lookup } from '../../../frontends/parse/observed.js';
-import { findAnnotation } from '../../../semantic/syntax/annotations.js';
-import type { Node } from '../../../support/types.js';
-import { attempt } from '../../../workspace/errors.js';
-import { flatten, pathOfInput } from '../../../workspace/inputs.js';
-import type { Version } from './align.js';
-import type { Shift } from './shift.js';
-import { once } from '../../../support/once.js';
-import { getOrInsert } from '../../../support/groups.js';
+import type { Lookup } from '../../../frontends/parse/observed.ts';
+import { findAnnotation } from '../../../semantic/syntax/annotations.ts';
+import type { Node } from '../../../support/types.ts';
+import { attempt } from '../../../workspace/errors.ts';
+import { flatten, pathOfInput } from '../../../workspace/inputs.ts';
+import type { Version } from './align.ts';
+import type { Shift } from './shift.ts';
+import { once } from '../../../support/once.ts';
+import { getOrInsert } from '../../../support/groups.ts';
 
 interface Scanned {
   readonly answer: unknown;

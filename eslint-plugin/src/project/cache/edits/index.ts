@@ -6,18 +6,18 @@
  * a new, removed or changed declaration counts as a change for every result that has the file's tree.
  */
 import { untracked } from 'lockproof-engine/reads';
-import type { ParsedFile } from '../../../frontends/parse/index.js';
-import { grammarErrorsOf } from '../../../frontends/parse/javascript.js';
-import { bodyOf, observeFile, outlineOf, type Lookup } from '../../../frontends/parse/observed.js';
-import { listParts } from '../../../frontends/parse/parts.js';
-import type { Range } from '../../../support/types.js';
-import type { Moved } from '../../../workspace/results.js';
-import { LAYOUT, textOf } from '../../../workspace/store.js';
-import type { Workspace } from '../../../workspace/workspace.js';
-import { align, type Alignment, type Version } from './align.js';
-import { compareAnswers } from './answers.js';
-import { shiftResult } from './move.js';
-import { Shift } from './shift.js';
+import type { ParsedFile } from '../../../frontends/parse/index.ts';
+import { grammarErrorsOf } from '../../../frontends/parse/javascript.ts';
+import { bodyOf, observeFile, outlineOf, type Lookup } from '../../../frontends/parse/observed.ts';
+import { listParts } from '../../../frontends/parse/parts.ts';
+import type { Range } from '../../../support/types.ts';
+import type { Moved } from '../../../workspace/results.ts';
+import { LAYOUT, textOf } from '../../../workspace/store.ts';
+import type { Workspace } from '../../../workspace/workspace.ts';
+import { align, type Alignment, type Version } from './align.ts';
+import { compareAnswers } from './answers.ts';
+import { shiftResult } from './move.ts';
+import { Shift } from './shift.ts';
 
 interface Script {
   /** Null if results may stem from several texts. */

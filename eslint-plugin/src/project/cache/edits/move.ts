@@ -5,10 +5,10 @@
  *
  * Whatever cannot be placed for certain makes the whole result be computed again.
  */
-import type { Range } from '../../../support/types.js';
-import { recoverFrom } from '../../../workspace/errors.js';
-import type { Moved } from '../../../workspace/results.js';
-import type { Shift } from './shift.js';
+import type { Range } from '../../../support/types.ts';
+import { recoverFrom } from '../../../workspace/errors.ts';
+import type { Moved } from '../../../workspace/results.ts';
+import type { Shift } from './shift.ts';
 
 class LostPosition extends Error {}
 

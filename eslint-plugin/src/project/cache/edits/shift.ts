@@ -1,7 +1,7 @@
 /** Where the places of a file are after an edit. */
-import { countLeading, LineMap } from '../../../frontends/parse/lines.js';
-import type { Range } from '../../../support/types.js';
-import type { Segment } from './align.js';
+import { countLeading, LineMap } from '../../../frontends/parse/lines.ts';
+import type { Range } from '../../../support/types.ts';
+import type { Segment } from './align.ts';
 
 export class Shift {
   /** Of the new text. */

@@ -1,12 +1,12 @@
 /** Whether an expression always yields the client that it seems to. */
 import { FAILOVER_FACTORIES } from 'lockproof-engine/clients';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
-import { memoize } from '../../../semantic/memoize.js';
-import { batchOf } from '../../../semantic/redis/commands.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { nodesByName, nodesOfType, searchPrograms, trySearch } from '../../../semantic/sources.js';
+import { memoize } from '../../../semantic/memoize.ts';
+import { batchOf } from '../../../semantic/redis/commands.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { callersOf, referencesTo } from '../../../semantic/resolution/references.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { nodesByName, nodesOfType, searchPrograms, trySearch } from '../../../semantic/sources.ts';
 import {
   functionOf,
   isCallOf,
@@ -14,12 +14,12 @@ import {
   isWriteTarget,
   unwrap,
   wrapped,
-} from '../../../semantic/syntax/ast.js';
-import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
-import { bindingOf, isReassigned, readsOfName } from '../../../semantic/syntax/variables.js';
-import { escapeRegExp } from '../../../support/regexp.js';
-import type { Node } from '../../../support/types.js';
-import { matching } from '../../../workspace/text-facts.js';
+} from '../../../semantic/syntax/ast.ts';
+import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.ts';
+import { bindingOf, isReassigned, readsOfName } from '../../../semantic/syntax/variables.ts';
+import { escapeRegExp } from '../../../support/regexp.ts';
+import type { Node } from '../../../support/types.ts';
+import { matching } from '../../../workspace/text-facts.ts';
 
 /** True if a pipeline or a transaction may take the client's place, as in `unlock(redis.multi(), key)` and `(batch ?? redis).del(key)`. */
 export const mayBeBatch: (client: Node) => boolean = memoize(

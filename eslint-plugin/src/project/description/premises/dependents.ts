@@ -1,11 +1,11 @@
 /** Describes what depends on a function's parameters, apart from its calls. Each fix that adds a parameter decides what it can accept. */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
-import { familyOf } from '../sites/callers.js';
-import { ownerOf } from '../../../semantic/types/contracts.js';
-import { invocationOf } from '../../../semantic/syntax/functions.js';
-import { referencesTo } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesIn, nodesOfType, projectOf, sourceOf } from '../../../semantic/sources.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
+import { familyOf } from '../sites/callers.ts';
+import { ownerOf } from '../../../semantic/types/contracts.ts';
+import { invocationOf } from '../../../semantic/syntax/functions.ts';
+import { referencesTo } from '../../../semantic/resolution/references.ts';
+import { fileOf, nodesIn, nodesOfType, projectOf, sourceOf } from '../../../semantic/sources.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
 
 export const readsArguments = (fn: FunctionNode): boolean =>
   !!sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length;

@@ -1,6 +1,6 @@
 /** A `@ts-expect-error` is an error itself once the line below it compiles. */
-import type { SourceFile } from '../../../semantic/sources.js';
-import type { Span } from '../../../support/types.js';
+import type { SourceFile } from '../../../semantic/sources.ts';
+import type { Span } from '../../../support/types.ts';
 
 /** The directives above the lines of a range. */
 export function listExpectedErrors({ path, sourceCode }: SourceFile, [start, end]: Span['range']): Span[] {

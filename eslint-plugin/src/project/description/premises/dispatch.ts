@@ -1,12 +1,12 @@
 /** Whether a call runs exactly the function that the source shows. */
 import { functionName } from 'lockproof-engine/syntax';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { targetsOf } from '../../../semantic/resolution/targets.js';
-import { calleeName } from '../../../semantic/syntax/ast.js';
-import { parametersOf } from '../../../semantic/syntax/functions.js';
-import { ownerOf } from '../../../semantic/types/contracts.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import type { Objection } from './objection.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { targetsOf } from '../../../semantic/resolution/targets.ts';
+import { calleeName } from '../../../semantic/syntax/ast.ts';
+import { parametersOf } from '../../../semantic/syntax/functions.ts';
+import { ownerOf } from '../../../semantic/types/contracts.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import type { Objection } from './objection.ts';
 
 /** The overrides and other implementations that a call may run in place of a function. */
 export const listOtherImplementations = (call: CallExpression, fn: FunctionNode | undefined): Objection[] =>

@@ -1,21 +1,21 @@
 /** Whether code depends on more than the fact of a failure or a loss. */
 import { CLIENT_ERRORS } from 'lockproof-engine/clients';
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { listEffects } from '../../../semantic/effects/index.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { isCondition, isEquality, isPresenceAt, outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { defineSearch } from '../../../semantic/searches.js';
-import { hasNodeOfType, nodesOfType, openProgram, projectOf, textOf } from '../../../semantic/sources.js';
-import { functionOf, isCallOf, stringValue, wrapped } from '../../../semantic/syntax/ast.js';
-import { asParameter, parametersOf, patternOf } from '../../../semantic/syntax/functions.js';
-import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.js';
-import { closureOf } from '../../../support/groups.js';
-import type { Node } from '../../../support/types.js';
-import { isScript } from '../../../workspace/languages.js';
-import { matching } from '../../../workspace/text-facts.js';
-import { isAcquire, withCallers, type Site } from '../sites/index.js';
-import type { Objection } from './objection.js';
+import { listEffects } from '../../../semantic/effects/index.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { isCondition, isEquality, isPresenceAt, outcomeAt } from '../../../semantic/flow/reply-uses.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { defineSearch } from '../../../semantic/searches.ts';
+import { hasNodeOfType, nodesOfType, openProgram, projectOf, textOf } from '../../../semantic/sources.ts';
+import { functionOf, isCallOf, stringValue, wrapped } from '../../../semantic/syntax/ast.ts';
+import { asParameter, parametersOf, patternOf } from '../../../semantic/syntax/functions.ts';
+import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.ts';
+import { closureOf } from '../../../support/groups.ts';
+import type { Node } from '../../../support/types.ts';
+import { isScript } from '../../../workspace/languages.ts';
+import { matching } from '../../../workspace/text-facts.ts';
+import { isAcquire, withCallers, type Site } from '../sites/index.ts';
+import type { Objection } from './objection.ts';
 
 /** The place at which a `catch` or a rejection handler tells one error from another, itself or in a function of the project. */
 export const findErrorTest = (handler: Node): Node | undefined =>

@@ -7,13 +7,13 @@
  */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord, LOCK_API_NAMES, words } from 'lockproof-engine/vocabulary';
-import type { FileLock, LockCall } from '../../../locks/index.js';
-import { nodesOfType } from '../../../semantic/sources.js';
-import { functionsAround } from '../../../semantic/syntax/ast.js';
-import type { OpenFile } from '../../interfaces.js';
-import { isAcquire } from '../sites/index.js';
-import { searchSites } from '../sites/origins.js';
-import type { Objection } from './objection.js';
+import type { FileLock, LockCall } from '../../../locks/index.ts';
+import { nodesOfType } from '../../../semantic/sources.ts';
+import { functionsAround } from '../../../semantic/syntax/ast.ts';
+import type { OpenFile } from '../../interfaces.ts';
+import { isAcquire } from '../sites/index.ts';
+import { searchSites } from '../sites/origins.ts';
+import type { Objection } from './objection.ts';
 
 const namesRelease = words('release|unlock');
 

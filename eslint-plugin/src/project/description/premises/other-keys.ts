@@ -2,29 +2,29 @@
  * Finds the commands on keys that may be a lock's, although they are spelled otherwise. Only literals that conflict rule such a key out,
  * because a hole may have several segments: `running:${name}` may be `running:video:${id}`.
  */
-import type { FileLock } from '../../../locks/index.js';
+import type { FileLock } from '../../../locks/index.ts';
 import { compareKeys } from 'lockproof-engine';
 import { propertyName } from 'lockproof-engine/syntax';
 import { isDistinctive, mayBeOneKey } from 'lockproof-engine/key-patterns';
-import { isConcatenation, traceValue, type Flow } from '../../../semantic/flow/trace.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { libraryOf } from '../../../semantic/redis/clients.js';
-import { nodesOfType, searchPrograms } from '../../../semantic/sources.js';
-import type { CallStack } from '../../../semantic/strings/evaluate.js';
-import { calledOn, calleeName, stringValue } from '../../../semantic/syntax/ast.js';
-import { getOrInsert } from '../../../support/groups.js';
-import { escapeRegExp } from '../../../support/regexp.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { matching } from '../../../workspace/text-facts.js';
-import { traceWiderKeys } from '../../key-search/flow.js';
-import { listPatterns } from '../../key-search/spellings.js';
-import { chainOf, type Site } from '../sites/index.js';
-import { wholeKeyOf } from '../uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../uses/index.js';
-import { describeReader } from '../uses/readers.js';
-import { refineRole } from '../uses/roles.js';
-import { describeListing, LISTS_KEYS, readSink } from '../uses/sinks.js';
-import type { Objection } from './objection.js';
+import { isConcatenation, traceValue, type Flow } from '../../../semantic/flow/trace.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { libraryOf } from '../../../semantic/redis/clients.ts';
+import { nodesOfType, searchPrograms } from '../../../semantic/sources.ts';
+import type { CallStack } from '../../../semantic/strings/evaluate.ts';
+import { calledOn, calleeName, stringValue } from '../../../semantic/syntax/ast.ts';
+import { getOrInsert } from '../../../support/groups.ts';
+import { escapeRegExp } from '../../../support/regexp.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { matching } from '../../../workspace/text-facts.ts';
+import { traceWiderKeys } from '../../key-search/flow.ts';
+import { listPatterns } from '../../key-search/spellings.ts';
+import { chainOf, type Site } from '../sites/index.ts';
+import { wholeKeyOf } from '../uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../uses/index.ts';
+import { describeReader } from '../uses/readers.ts';
+import { refineRole } from '../uses/roles.ts';
+import { describeListing, LISTS_KEYS, readSink } from '../uses/sinks.ts';
+import type { Objection } from './objection.ts';
 
 /** @param changesValue true adds the commands that depend on the value to those that overwrite it */
 export function listUsesOfLikeKeys(acquire: Site, lock: FileLock, changesValue: boolean): Objection[] {

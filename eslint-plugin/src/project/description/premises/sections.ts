@@ -1,22 +1,22 @@
 /** Whether a lock still does what it did when its commands are merged, or its work moves into a `try`. */
 import { ancestorsOf, isLoop } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../../locks/index.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { isUncalledParameter } from '../../../semantic/resolution/references.js';
-import { soleValueOf } from '../../../semantic/resolution/values.js';
-import { commandAt, fileOf, nodesOfType, spanOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import type { Node, Span } from '../../../support/types.js';
-import type { OpenFile } from '../../interfaces.js';
-import { listTriesAround } from '../errors.js';
-import { descriptionOf } from '../lock.js';
-import { isAcquire } from '../sites/index.js';
-import type { Objection } from './objection.js';
-import { listUsesOfLikeKeys } from './other-keys.js';
+import type { FileLock } from '../../../locks/index.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { isUncalledParameter } from '../../../semantic/resolution/references.ts';
+import { soleValueOf } from '../../../semantic/resolution/values.ts';
+import { commandAt, fileOf, nodesOfType, spanOf } from '../../../semantic/sources.ts';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
+import { functionOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import type { Node, Span } from '../../../support/types.ts';
+import type { OpenFile } from '../../interfaces.ts';
+import { listTriesAround } from '../errors.ts';
+import { descriptionOf } from '../lock.ts';
+import { isAcquire } from '../sites/index.ts';
+import type { Objection } from './objection.ts';
+import { listUsesOfLikeKeys } from './other-keys.ts';
 
 /** The commands of one kind that edits replace, themselves or by a call that leads to them. */
 const listReplaced = (file: OpenFile, op: string, edits: readonly Span[]): Node[] =>

@@ -1,12 +1,12 @@
 /** A SET whose options the client ignored has stored keys without a TTL. Once it has NX, such a key refuses every request for ever. */
 import { isInFinally } from 'lockproof-engine/syntax';
-import { foreignScriptCall, mismatchOf } from '../../../locks/dialects.js';
-import { fileOf } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import type { OpenFile } from '../../interfaces.js';
-import { holdsOnEveryPath, isAcquire, type Site } from '../sites/index.js';
-import { searchSites } from '../sites/origins.js';
-import type { Objection } from './objection.js';
+import { foreignScriptCall, mismatchOf } from '../../../locks/dialects.ts';
+import { fileOf } from '../../../semantic/sources.ts';
+import type { Node } from '../../../support/types.ts';
+import type { OpenFile } from '../../interfaces.ts';
+import { holdsOnEveryPath, isAcquire, type Site } from '../sites/index.ts';
+import { searchSites } from '../sites/origins.ts';
+import type { Objection } from './objection.ts';
 
 /** The sites of the locks that have this command. */
 const listSitesBeside = (file: OpenFile, command: Node): Site[] =>

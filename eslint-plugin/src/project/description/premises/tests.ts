@@ -2,35 +2,35 @@
 import { compareKeys } from 'lockproof-engine';
 import { isClientPackage } from 'lockproof-engine/clients';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { IMPORTS } from '../../../semantic/reach.js';
-import { libraryOf } from '../../../semantic/redis/clients.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { defineSearch } from '../../../semantic/searches.js';
-import { fileOf, limitSearch, projectOf, textOf, type SourceFile } from '../../../semantic/sources.js';
-import { evaluateKey, keyPatternOf } from '../../../semantic/strings/evaluate.js';
-import { calledOn, calleeName, isCallOf, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
-import { parametersOf } from '../../../semantic/syntax/functions.js';
-import { addTo, closureOf } from '../../../support/groups.js';
-import type { CallExpression, Node, Span } from '../../../support/types.js';
-import { jsonAt } from '../../../workspace/json.js';
-import { defineFact } from '../../../workspace/text-facts.js';
-import { pointAt } from '../../key-search/mentions.js';
-import { keyAt } from '../sites/same-key.js';
-import type { Site } from '../sites/index.js';
-import { expectsOtherConstant } from '../tests/expectations.js';
-import { callsIn, CLIENT_WORD } from '../tests/frameworks.js';
-import { mayRun } from '../tests/runs.js';
-import { membersNamed, rootCallOf, stubNamesOf } from '../tests/stubs.js';
-import { openSuite, type Suite } from '../tests/suite.js';
+import { IMPORTS } from '../../../semantic/reach.ts';
+import { libraryOf } from '../../../semantic/redis/clients.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { defineSearch } from '../../../semantic/searches.ts';
+import { fileOf, limitSearch, projectOf, textOf, type SourceFile } from '../../../semantic/sources.ts';
+import { evaluateKey, keyPatternOf } from '../../../semantic/strings/evaluate.ts';
+import { calledOn, calleeName, isCallOf, stringValue, unwrap } from '../../../semantic/syntax/ast.ts';
+import { parametersOf } from '../../../semantic/syntax/functions.ts';
+import { addTo, closureOf } from '../../../support/groups.ts';
+import type { CallExpression, Node, Span } from '../../../support/types.ts';
+import { jsonAt } from '../../../workspace/json.ts';
+import { defineFact } from '../../../workspace/text-facts.ts';
+import { pointAt } from '../../key-search/mentions.ts';
+import { keyAt } from '../sites/same-key.ts';
+import type { Site } from '../sites/index.ts';
+import { expectsOtherConstant } from '../tests/expectations.ts';
+import { callsIn, CLIENT_WORD } from '../tests/frameworks.ts';
+import { mayRun } from '../tests/runs.ts';
+import { membersNamed, rootCallOf, stubNamesOf } from '../tests/stubs.ts';
+import { openSuite, type Suite } from '../tests/suite.ts';
 import {
   followImports,
   hasTests,
   indexTests,
   listRunnerConfigs,
   withImporters,
-} from '../tests/test-files.js';
-import { takesAnyCount } from './dependents.js';
-import type { Objection } from './objection.js';
+} from '../tests/test-files.ts';
+import { takesAnyCount } from './dependents.ts';
+import type { Objection } from './objection.ts';
 
 const ALIAS_SETTING = /\balias\b|moduleNameMapper/;
 /** A name and its replacement, in an `alias` or a `moduleNameMapper`. */

@@ -1,7 +1,7 @@
 /** Finds the code that stops compiling when a type gains a member, because it names that type or derives another from it. */
 import { ancestorsOf, contains, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { moduleNameOf } from '../../../semantic/resolution/references.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { moduleNameOf } from '../../../semantic/resolution/references.ts';
 import {
   fileOf,
   isTypeScript,
@@ -11,15 +11,15 @@ import {
   searchPrograms,
   sourceOf,
   textOf,
-} from '../../../semantic/sources.js';
-import { functionOf, isClass, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
-import { isResult, resultsOf } from '../../../semantic/syntax/functions.js';
-import { nameOfType } from '../../../semantic/types/contracts.js';
-import { closureOf } from '../../../support/groups.js';
-import { escapeRegExp } from '../../../support/regexp.js';
-import type { Node } from '../../../support/types.js';
-import { matching } from '../../../workspace/text-facts.js';
-import type { Objection } from './objection.js';
+} from '../../../semantic/sources.ts';
+import { functionOf, isClass, unwrap, wrapped } from '../../../semantic/syntax/ast.ts';
+import { isResult, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { nameOfType } from '../../../semantic/types/contracts.ts';
+import { closureOf } from '../../../support/groups.ts';
+import { escapeRegExp } from '../../../support/regexp.ts';
+import type { Node } from '../../../support/types.ts';
+import { matching } from '../../../workspace/text-facts.ts';
+import type { Objection } from './objection.ts';
 
 /** Generic types that ask for no member of their argument, or only for those that they name. */
 const KEEPS_TYPE =

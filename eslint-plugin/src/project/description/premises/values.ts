@@ -1,21 +1,21 @@
 /** Whether the value that a fix stores or compares fits its types, and reaches Redis as it is. */
-import { evaluateString } from '../../../semantic/strings/evaluate.js';
-import { isPresenceAt } from '../../../semantic/flow/reply-uses.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { calledOn, calleeName, unwrap } from '../../../semantic/syntax/ast.js';
-import { parametersOf } from '../../../semantic/syntax/functions.js';
-import { bindingOf } from '../../../semantic/syntax/variables.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { signaturesOf } from '../../../semantic/types/contracts.js';
-import { acceptsString, includesString } from '../../../semantic/types/infer.js';
-import { annotationOf } from '../../../semantic/types/type-annotations.js';
-import type { Node } from '../../../support/types.js';
-import { chainOf, withCallers, type Site } from '../sites/index.js';
-import { serialisedOperandOf, valueParameterOf } from '../uses/generic-wrappers.js';
-import { listDecorators, listOtherImplementations } from './dispatch.js';
-import type { Objection } from './objection.js';
-import { listLayers, type Layer } from './wrappers.js';
+import { evaluateString } from '../../../semantic/strings/evaluate.ts';
+import { isPresenceAt } from '../../../semantic/flow/reply-uses.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { calledOn, calleeName, unwrap } from '../../../semantic/syntax/ast.ts';
+import { parametersOf } from '../../../semantic/syntax/functions.ts';
+import { bindingOf } from '../../../semantic/syntax/variables.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { signaturesOf } from '../../../semantic/types/contracts.ts';
+import { acceptsString, includesString } from '../../../semantic/types/infer.ts';
+import { annotationOf } from '../../../semantic/types/type-annotations.ts';
+import type { Node } from '../../../support/types.ts';
+import { chainOf, withCallers, type Site } from '../sites/index.ts';
+import { serialisedOperandOf, valueParameterOf } from '../uses/generic-wrappers.ts';
+import { listDecorators, listOtherImplementations } from './dispatch.ts';
+import type { Objection } from './objection.ts';
+import { listLayers, type Layer } from './wrappers.ts';
 
 type Parameter = NonNullable<ReturnType<typeof valueParameterOf>>;
 

@@ -5,14 +5,14 @@
 import { outlineScript } from 'lockproof-engine/lua';
 import { ancestorsOf, contains, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { isPrivate } from '../private-members.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { listEffects } from '../../../semantic/effects/index.js';
-import { findStringArgument, isSkipped } from '../../../semantic/flow/string-argument.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { referencesTo } from '../../../semantic/resolution/references.js';
-import { targetsOf } from '../../../semantic/resolution/targets.js';
+import { isPrivate } from '../private-members.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { listEffects } from '../../../semantic/effects/index.ts';
+import { findStringArgument, isSkipped } from '../../../semantic/flow/string-argument.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { referencesTo } from '../../../semantic/resolution/references.ts';
+import { targetsOf } from '../../../semantic/resolution/targets.ts';
 import {
   commandAt,
   commandsIn,
@@ -21,25 +21,25 @@ import {
   nodesIn,
   nodesOfType,
   searchPrograms,
-} from '../../../semantic/sources.js';
-import { calleeName, isClass, membersOf } from '../../../semantic/syntax/ast.js';
-import { asParameter, isInvocation, parametersOf } from '../../../semantic/syntax/functions.js';
-import { bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
+} from '../../../semantic/sources.ts';
+import { calleeName, isClass, membersOf } from '../../../semantic/syntax/ast.ts';
+import { asParameter, isInvocation, parametersOf } from '../../../semantic/syntax/functions.ts';
+import { bindingOf, writesOf } from '../../../semantic/syntax/variables.ts';
 import {
   methodsNamed,
   nameOfType,
   ownerOf,
   subtypesOf,
   supertypesOf,
-} from '../../../semantic/types/contracts.js';
-import { acceptsString } from '../../../semantic/types/infer.js';
-import { closureOf } from '../../../support/groups.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { wrapperAround } from '../uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../uses/index.js';
-import { describeCommand, scriptTextOf } from '../uses/roles.js';
-import { listDecorators } from './dispatch.js';
-import type { Objection } from './objection.js';
+} from '../../../semantic/types/contracts.ts';
+import { acceptsString } from '../../../semantic/types/infer.ts';
+import { closureOf } from '../../../support/groups.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import { wrapperAround } from '../uses/generic-wrappers.ts';
+import type { JavaScriptUse } from '../uses/index.ts';
+import { describeCommand, scriptTextOf } from '../uses/roles.ts';
+import { listDecorators } from './dispatch.ts';
+import type { Objection } from './objection.ts';
 
 /** One function between a use and its command. */
 export interface Layer {

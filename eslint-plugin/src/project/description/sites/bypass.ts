@@ -1,13 +1,13 @@
 /** Finds requests that work without the lock and still release. They clear another holder's lock, which a token would prevent. */
-import { functionOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.js';
+import { functionOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.ts';
 import { alwaysExits, ancestorsOf, contains, functionName, isLoop } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
-import { IMPORTS } from '../../../semantic/reach.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { asConstant, bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import { resultsOf } from '../../../semantic/syntax/functions.js';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { isEmptyValue } from '../../../semantic/resolution/definitions.ts';
+import { IMPORTS } from '../../../semantic/reach.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { asConstant, bindingOf, writesOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
+import { resultsOf } from '../../../semantic/syntax/functions.ts';
 import {
   conditionsAround,
   conditionsOf,
@@ -19,9 +19,9 @@ import {
   widenTest,
   type Condition,
   type Test,
-} from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
-import { chainOf, type Site } from './index.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { nodesIn, textOf } from '../../../semantic/sources.ts';
+import { chainOf, type Site } from './index.ts';
 
 /** The condition under which a request reaches this paired release without having acquired. */
 export function findBypass(release: Site): Node | null {

@@ -1,6 +1,6 @@
 /** The calls of a function on the route, and the other functions and declarations that those calls depend on. */
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
+import { calledOn, stringValue, unwrap } from '../../../semantic/syntax/ast.ts';
 import {
   listSignatures,
   maySatisfy,
@@ -12,21 +12,21 @@ import {
   subtypesOf,
   supertypesOf,
   type Signature,
-} from '../../../semantic/types/contracts.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { asParameter, invocationOf } from '../../../semantic/syntax/functions.js';
-import { libraryOf } from '../../../semantic/redis/clients.js';
-import { PROJECT, type Reach } from '../../../semantic/reach.js';
-import { callersOf, findCallers, moduleNameOf } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../semantic/sources.js';
-import { mayName, targetsOf } from '../../../semantic/resolution/targets.js';
-import { memoize } from '../../../semantic/memoize.js';
-import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
-import { isConcatenation } from '../../../semantic/flow/trace.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import { isInsideApplication } from '../../../workspace/manifests.js';
-import { installedMajor } from '../../../workspace/packages.js';
-import type { RouteRecord } from './record.js';
+} from '../../../semantic/types/contracts.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { asParameter, invocationOf } from '../../../semantic/syntax/functions.ts';
+import { libraryOf } from '../../../semantic/redis/clients.ts';
+import { PROJECT, type Reach } from '../../../semantic/reach.ts';
+import { callersOf, findCallers, moduleNameOf } from '../../../semantic/resolution/references.ts';
+import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../semantic/sources.ts';
+import { mayName, targetsOf } from '../../../semantic/resolution/targets.ts';
+import { memoize } from '../../../semantic/memoize.ts';
+import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.ts';
+import { isConcatenation } from '../../../semantic/flow/trace.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import { isInsideApplication } from '../../../workspace/manifests.ts';
+import { installedMajor } from '../../../workspace/packages.ts';
+import type { RouteRecord } from './record.ts';
 
 export interface Search {
   readonly reach: Reach;

@@ -1,14 +1,14 @@
 /** Finds the values with which a project's own field or variable says that the process holds no lock. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { isEquality } from '../../../semantic/flow/reply-uses.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { storedIn } from '../../../semantic/resolution/members.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { hasNodeOfType } from '../../../semantic/sources.js';
-import { classOf, isCallOf, isOfThis, unwrap } from '../../../semantic/syntax/ast.js';
-import { bindingOf, declaratorOf, writesOf } from '../../../semantic/syntax/variables.js';
-import { annotationOf } from '../../../semantic/types/type-annotations.js';
-import type { Node } from '../../../support/types.js';
+import { isEquality } from '../../../semantic/flow/reply-uses.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { storedIn } from '../../../semantic/resolution/members.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { hasNodeOfType } from '../../../semantic/sources.ts';
+import { classOf, isCallOf, isOfThis, unwrap } from '../../../semantic/syntax/ast.ts';
+import { bindingOf, declaratorOf, writesOf } from '../../../semantic/syntax/variables.ts';
+import { annotationOf } from '../../../semantic/types/type-annotations.ts';
+import type { Node } from '../../../support/types.ts';
 
 /** As code, the plainest first. A project that uses both `null` and `0` may well hold slot 0. */
 const EMPTY_VALUES = ['false', 'null', 'undefined', '0', "''"] as const;

@@ -1,10 +1,10 @@
 /** The call paths that lead to a lock's commands. Each path is a chain of sites, from a caller down to the command. */
 import type { TokenRoute } from 'lockproof-engine';
-import { closureOf } from '../../../support/groups.js';
-import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
-import { asParameter } from '../../../semantic/syntax/functions.js';
-import { evaluateString, identityOf, type CallStack, type Part } from '../../../semantic/strings/evaluate.js';
-import type { JavaScriptUse } from '../uses/index.js';
+import { closureOf } from '../../../support/groups.ts';
+import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.ts';
+import { asParameter } from '../../../semantic/syntax/functions.ts';
+import { evaluateString, identityOf, type CallStack, type Part } from '../../../semantic/strings/evaluate.ts';
+import type { JavaScriptUse } from '../uses/index.ts';
 
 /** A use, or a call that leads to it. */
 export interface Site {

@@ -3,20 +3,20 @@
  * so the token belongs to the object or module that has these functions.
  */
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { conditionsAround } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import { evaluateString, type Part } from '../../../semantic/strings/evaluate.js';
-import { bindingOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { expectsStoredValue } from './same-key.js';
-import { isUnderFlag, listFlagsSetBy, listLeaderFlags, servesOwnTerm } from './leader.js';
-import { isSharedState } from './shared-state.js';
-import { isShutdownHook } from './shutdown.js';
-import { isAcquire, isPaired, withCallers, type Site } from './index.js';
+import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { conditionsAround } from '../../../semantic/flow/reply-uses.ts';
+import { fileOf, nodesIn } from '../../../semantic/sources.ts';
+import { evaluateString, type Part } from '../../../semantic/strings/evaluate.ts';
+import { bindingOf } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { expectsStoredValue } from './same-key.ts';
+import { isUnderFlag, listFlagsSetBy, listLeaderFlags, servesOwnTerm } from './leader.ts';
+import { isSharedState } from './shared-state.ts';
+import { isShutdownHook } from './shutdown.ts';
+import { isAcquire, isPaired, withCallers, type Site } from './index.ts';
 
 /** The class, factory function or module whose instance holds the lock; null if requests hold it, or may pass it between processes. */
 export function findHoldingInstance(sites: readonly Site[]): Node | null {

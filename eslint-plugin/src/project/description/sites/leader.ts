@@ -1,12 +1,12 @@
 /** Finds the state in which a process records that it holds a lock, and the code that runs only while it does. */
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { functionOf, isCallOf } from '../../../semantic/syntax/ast.js';
-import { isPresenceAt, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { asEmptyValue, listIdleValues } from './idle-values.js';
-import { holdsOnEveryPath, listAcquiring, type Site } from './index.js';
-import { isSharedState } from './shared-state.js';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { functionOf, isCallOf } from '../../../semantic/syntax/ast.ts';
+import { isPresenceAt, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.ts';
+import { nodesIn, textOf } from '../../../semantic/sources.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { asEmptyValue, listIdleValues } from './idle-values.ts';
+import { holdsOnEveryPath, listAcquiring, type Site } from './index.ts';
+import { isSharedState } from './shared-state.ts';
 
 /** The `leading` of `leading = true`, if that is a field or an outer variable. */
 const findRaisedFlag = (node: Node): Node | null =>

@@ -1,14 +1,14 @@
 /** A fix may skip a call only if the release is all that the call does. */
 import { contains } from 'lockproof-engine/syntax';
-import { chainOf, pairedSitesOf, type Site } from './index.js';
-import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
-import { listEffects } from '../../../semantic/effects/index.js';
-import { listChain } from '../../../semantic/syntax/functions.js';
-import { findTokenBranch } from '../../../semantic/redis/optional-token.js';
-import { textOf } from '../../../semantic/sources.js';
-import { declaratorOf, variablesIn } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { listTriesAround } from '../errors.js';
+import { chainOf, pairedSitesOf, type Site } from './index.ts';
+import { calleeName, functionOf } from '../../../semantic/syntax/ast.ts';
+import { listEffects } from '../../../semantic/effects/index.ts';
+import { listChain } from '../../../semantic/syntax/functions.ts';
+import { findTokenBranch } from '../../../semantic/redis/optional-token.ts';
+import { textOf } from '../../../semantic/sources.ts';
+import { declaratorOf, variablesIn } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { listTriesAround } from '../errors.ts';
 
 /** True if neither the arguments of a release's call nor the helpers below it do anything else. */
 export const maySkipCall = (site: Site): boolean =>

@@ -1,14 +1,14 @@
 /** Follows the commands of a lock up to the functions in which their call paths start. */
 import { isAlikeOrUnread } from 'lockproof-engine';
-import type { FileLock } from '../../../locks/index.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { findFile, SearchTooLarge } from '../../../semantic/sources.js';
-import { keyReadingOf } from '../../../semantic/strings/evaluate.js';
-import type { OpenFile } from '../../interfaces.js';
-import { descriptionOf } from '../lock.js';
-import { isAcquire, type Site } from './index.js';
-import { isRecursive, leavesLockHeld } from './requests.js';
-import { keyAt } from './same-key.js';
+import type { FileLock } from '../../../locks/index.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { findFile, SearchTooLarge } from '../../../semantic/sources.ts';
+import { keyReadingOf } from '../../../semantic/strings/evaluate.ts';
+import type { OpenFile } from '../../interfaces.ts';
+import { descriptionOf } from '../lock.ts';
+import { isAcquire, type Site } from './index.ts';
+import { isRecursive, leavesLockHeld } from './requests.ts';
+import { keyAt } from './same-key.ts';
 
 /** The sites of a lock, or none if the project is too large to search for them. */
 export function searchSites(file: OpenFile, lock: FileLock): readonly Site[] {

@@ -1,15 +1,15 @@
 /** Recognises a lock class of which each request makes its own object. */
-import { calledOn, classOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { referencesTo } from '../../../semantic/resolution/references.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { activationOf, asParameter, isResult, resultsOf } from '../../../semantic/syntax/functions.js';
-import { argumentFor } from '../../../semantic/syntax/inputs.js';
-import { asConstant, bindingOf, declaratorOf } from '../../../semantic/syntax/variables.js';
-import type { ClassNode, Node } from '../../../support/types.js';
-import { hasPairedCaller, isAcquire, isPaired, withCallers, type Site } from './index.js';
-import { isSharedByIterations } from './shared-state.js';
+import { calledOn, classOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { referencesTo } from '../../../semantic/resolution/references.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { nodesIn } from '../../../semantic/sources.ts';
+import { activationOf, asParameter, isResult, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { argumentFor } from '../../../semantic/syntax/inputs.ts';
+import { asConstant, bindingOf, declaratorOf } from '../../../semantic/syntax/variables.ts';
+import type { ClassNode, Node } from '../../../support/types.ts';
+import { hasPairedCaller, isAcquire, isPaired, withCallers, type Site } from './index.ts';
+import { isSharedByIterations } from './shared-state.ts';
 
 /** The class of the lock, if every request makes its own object and releases through that object. */
 export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {

@@ -8,14 +8,14 @@
  * An optional token is no such switch, because the check reads it.
  */
 import { ancestorsInFunction, contains, isOfType } from 'lockproof-engine/syntax';
-import { conditionsAround, isEquality, type Condition } from '../../../semantic/flow/reply-uses.js';
-import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.js';
-import { soleValueOf } from '../../../semantic/resolution/values.js';
-import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import { functionOf, isCallOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { inputOf, isSameInput } from '../../../semantic/syntax/inputs.js';
-import { closureOf } from '../../../support/groups.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
+import { conditionsAround, isEquality, type Condition } from '../../../semantic/flow/reply-uses.ts';
+import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.ts';
+import { soleValueOf } from '../../../semantic/resolution/values.ts';
+import { fileOf, nodesIn } from '../../../semantic/sources.ts';
+import { functionOf, isCallOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { inputOf, isSameInput } from '../../../semantic/syntax/inputs.ts';
+import { closureOf } from '../../../support/groups.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
 
 /** @param acquires those of the release's own section, if its function has one */
 export function findOwnerSwitch(release: Node, acquires: readonly Node[] = []): Node | null {

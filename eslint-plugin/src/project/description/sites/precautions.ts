@@ -12,16 +12,16 @@ import {
   type LockOnPath,
   type Trace,
 } from 'lockproof-engine';
-import type { FileLock } from '../../../locks/index.js';
-import { fileOf } from '../../../semantic/sources.js';
-import { asParameter } from '../../../semantic/syntax/functions.js';
-import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
-import type { Node } from '../../../support/types.js';
-import type { OpenFile } from '../../interfaces.js';
-import type { LockDescription } from '../lock.js';
-import { isAcquire, isPaired, withCallers, type Site } from './index.js';
-import { isInWholeRequest, listOrigins, mayShareKey, searchSites } from './origins.js';
-import { keyAt } from './same-key.js';
+import type { FileLock } from '../../../locks/index.ts';
+import { fileOf } from '../../../semantic/sources.ts';
+import { asParameter } from '../../../semantic/syntax/functions.ts';
+import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.ts';
+import type { Node } from '../../../support/types.ts';
+import type { OpenFile } from '../../interfaces.ts';
+import type { LockDescription } from '../lock.ts';
+import { isAcquire, isPaired, withCallers, type Site } from './index.ts';
+import { isInWholeRequest, listOrigins, mayShareKey, searchSites } from './origins.ts';
+import { keyAt } from './same-key.ts';
 
 /** The outermost calls that lead to a release as a precaution. */
 export function listPrecautions(release: Site, { file, all }: Pick<LockDescription, 'all' | 'file'>): Site[] {

@@ -9,15 +9,15 @@ import {
   type Command,
 } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { Locks, TracedCommand } from '../../../locks/index.js';
-import type { OpenFile } from '../../interfaces.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import type { Input } from '../../../semantic/syntax/inputs.js';
-import { fileOf } from '../../../semantic/sources.js';
-import { groupBy } from '../../../support/groups.js';
-import { once } from '../../../support/once.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import type { Site } from './index.js';
+import type { Locks, TracedCommand } from '../../../locks/index.ts';
+import type { OpenFile } from '../../interfaces.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import type { Input } from '../../../semantic/syntax/inputs.ts';
+import { fileOf } from '../../../semantic/sources.ts';
+import { groupBy } from '../../../support/groups.ts';
+import { once } from '../../../support/once.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import type { Site } from './index.ts';
 
 interface Meeting {
   /** The function of the deepest activation that both commands share. */

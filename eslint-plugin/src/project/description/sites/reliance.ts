@@ -5,13 +5,13 @@
  *     await redis.del(key); res.json({ unlocked: true });        the answer does
  */
 import { ancestorsOf, isFinallyBlock, isFunction } from 'lockproof-engine/syntax';
-import { listEffects } from '../../../semantic/effects/index.js';
-import { mayFollow } from '../../../semantic/flow/forward.js';
-import { functionOf, isCallOf } from '../../../semantic/syntax/ast.js';
-import { isErrorHandled } from '../../../semantic/syntax/functions.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { isErrorTested, isFloating } from '../errors.js';
-import { holdsOnEveryPath, type Site } from './index.js';
+import { listEffects } from '../../../semantic/effects/index.ts';
+import { mayFollow } from '../../../semantic/flow/forward.ts';
+import { functionOf, isCallOf } from '../../../semantic/syntax/ast.ts';
+import { isErrorHandled } from '../../../semantic/syntax/functions.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { isErrorTested, isFloating } from '../errors.ts';
+import { holdsOnEveryPath, type Site } from './index.ts';
 
 /** True if, on every call path, nothing waits for the release, or it is the last effect of a `finally`, and no caller asks for its error. */
 export function isOnlyCleanUp(call: CallExpression, site: Site | undefined): boolean {

@@ -5,25 +5,25 @@
  */
 import { handlesFailure } from 'lockproof-engine';
 import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { mayFollow } from '../../../semantic/flow/forward.js';
+import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { mayFollow } from '../../../semantic/flow/forward.ts';
 import {
   activationOf,
   chainedCall,
   isInTryHandler,
   isInvocation,
-} from '../../../semantic/syntax/functions.js';
-import { conditionsAround, conditionsOf, outcomeAt } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import { readsOf, variableNamed } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import type { JavaScriptUse } from '../uses/index.js';
-import { listCalls, type Search } from './callers.js';
-import { expectsStoredValue, getsAcquiredKey, isKeyOfBatch } from './same-key.js';
-import { isSharedState } from './shared-state.js';
-import { chainOf, isAcquire, isPaired, needsToken, withCallers, type Site } from './index.js';
+} from '../../../semantic/syntax/functions.ts';
+import { conditionsAround, conditionsOf, outcomeAt } from '../../../semantic/flow/reply-uses.ts';
+import { fileOf, nodesIn } from '../../../semantic/sources.ts';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { readsOf, variableNamed } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
+import type { JavaScriptUse } from '../uses/index.ts';
+import { listCalls, type Search } from './callers.ts';
+import { expectsStoredValue, getsAcquiredKey, isKeyOfBatch } from './same-key.ts';
+import { isSharedState } from './shared-state.ts';
+import { chainOf, isAcquire, isPaired, needsToken, withCallers, type Site } from './index.ts';
 
 /** Each function costs a search of the project. A release that no request reaches would climb through the whole program. */
 const MAX_SEARCHED_FUNCTIONS = 32;

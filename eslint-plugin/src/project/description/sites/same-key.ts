@@ -1,19 +1,19 @@
 /** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
 import { isAlikeOrUnread, isOneValue, isOneValueInHelpers } from 'lockproof-engine';
 import { isLoop } from 'lockproof-engine/syntax';
-import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
-import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, asParameter, isInTryHandler } from '../../../semantic/syntax/functions.js';
-import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
-import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../semantic/redis/optional-token.js';
-import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf, keyReadingOf, type Part } from '../../../semantic/strings/evaluate.js';
-import { bindingOf } from '../../../semantic/syntax/variables.js';
-import { once } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
-import { wholeKeyOf } from '../uses/generic-wrappers.js';
-import { chainOf, evaluateAt, storesValue, type Site } from './index.js';
+import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/syntax/ast.ts';
+import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { activationOf, asParameter, isInTryHandler } from '../../../semantic/syntax/functions.ts';
+import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.ts';
+import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../semantic/redis/optional-token.ts';
+import { readsOfReply } from '../../../semantic/flow/reply-uses.ts';
+import { textOf } from '../../../semantic/sources.ts';
+import { evaluateString, identityOf, keyReadingOf, type Part } from '../../../semantic/strings/evaluate.ts';
+import { bindingOf } from '../../../semantic/syntax/variables.ts';
+import { once } from '../../../support/once.ts';
+import type { Node } from '../../../support/types.ts';
+import { wholeKeyOf } from '../uses/generic-wrappers.ts';
+import { chainOf, evaluateAt, storesValue, type Site } from './index.ts';
 
 export const keyAt = once((site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use)));
 const identify = (node: Node): string => identityOf(evaluateString(node));

@@ -7,19 +7,19 @@ import {
   isPromiseMethod,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, classOf, functionOf, isOfThis, unwrap } from '../../../semantic/syntax/ast.js';
-import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
-import { storedIn } from '../../../semantic/resolution/members.js';
-import { evaluateString } from '../../../semantic/strings/evaluate.js';
+import { calledOn, calleeName, classOf, functionOf, isOfThis, unwrap } from '../../../semantic/syntax/ast.ts';
+import { activationOf, asParameter } from '../../../semantic/syntax/functions.ts';
+import { storedIn } from '../../../semantic/resolution/members.ts';
+import { evaluateString } from '../../../semantic/strings/evaluate.ts';
 import {
   asConstant,
   bindingOf,
   declaratorOf,
   isReassigned,
   writesOf,
-} from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { isAcquire, pairedSitesOf, storesValue, type Site } from './index.js';
+} from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { isAcquire, pairedSitesOf, storesValue, type Site } from './index.ts';
 
 /** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */
 export function isSharedState(expression: Node): boolean {

@@ -1,17 +1,17 @@
 /** Recognises the releases that run when the process stops. */
 import { functionName } from 'lockproof-engine/syntax';
 import { isShutdownName, words } from 'lockproof-engine/vocabulary';
-import { functionsAround, stringValue } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import type { Invocation } from '../../../semantic/syntax/functions.js';
-import { placeOf } from '../../../semantic/syntax/place.js';
-import { FILE } from '../../../semantic/reach.js';
-import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
-import { evaluateString } from '../../../semantic/strings/evaluate.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import type { OpenFile } from '../../interfaces.js';
-import { withCallers, type Site } from './index.js';
-import { isLoopItem } from './same-key.js';
+import { functionsAround, stringValue } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import type { Invocation } from '../../../semantic/syntax/functions.ts';
+import { placeOf } from '../../../semantic/syntax/place.ts';
+import { FILE } from '../../../semantic/reach.ts';
+import { callersOf, referencesTo } from '../../../semantic/resolution/references.ts';
+import { evaluateString } from '../../../semantic/strings/evaluate.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import type { OpenFile } from '../../interfaces.ts';
+import { withCallers, type Site } from './index.ts';
+import { isLoopItem } from './same-key.ts';
 
 /** The methods that NestJS calls when the application stops. */
 const SHUTDOWN_METHODS = new Set(['beforeApplicationShutdown', 'onApplicationShutdown', 'onModuleDestroy']);

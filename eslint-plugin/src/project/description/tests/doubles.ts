@@ -16,24 +16,24 @@ import {
   isCallOf,
   rootOf,
   stringValue,
-} from '../../../semantic/syntax/ast.js';
-import { commandName } from '../../../semantic/redis/commands.js';
-import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { referencesTo } from '../../../semantic/resolution/references.js';
-import { FILE, IMPORTS } from '../../../semantic/reach.js';
-import { moduleNameOf } from '../../../semantic/resolution/references.js';
-import { fileOf, hasNodeOfType, nodesIn, projectOf, textOf } from '../../../semantic/sources.js';
-import { invocationOf } from '../../../semantic/syntax/functions.js';
-import { listMethods, methodsNamed } from '../../../semantic/types/contracts.js';
-import { statementOf } from '../../../semantic/syntax/statements.js';
-import { readsOfName } from '../../../semantic/syntax/variables.js';
-import { once } from '../../../support/once.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { foldersAbove } from '../../../workspace/files.js';
-import { AUTOMOCKS, callsIn, CLIENT_WORD, moduleNamedBy, type ModuleMock } from './frameworks.js';
-import { isUse, sharedFactoryOf } from './shared-factories.js';
-import { listSpies, membersNamed, nodesNamed, siblingOf, siblingsOf, type Member } from './stubs.js';
-import type { Suite } from './suite.js';
+} from '../../../semantic/syntax/ast.ts';
+import { commandName } from '../../../semantic/redis/commands.ts';
+import { select, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { referencesTo } from '../../../semantic/resolution/references.ts';
+import { FILE, IMPORTS } from '../../../semantic/reach.ts';
+import { moduleNameOf } from '../../../semantic/resolution/references.ts';
+import { fileOf, hasNodeOfType, nodesIn, projectOf, textOf } from '../../../semantic/sources.ts';
+import { invocationOf } from '../../../semantic/syntax/functions.ts';
+import { listMethods, methodsNamed } from '../../../semantic/types/contracts.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { readsOfName } from '../../../semantic/syntax/variables.ts';
+import { once } from '../../../support/once.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { foldersAbove } from '../../../workspace/files.ts';
+import { AUTOMOCKS, callsIn, CLIENT_WORD, moduleNamedBy, type ModuleMock } from './frameworks.ts';
+import { isUse, sharedFactoryOf } from './shared-factories.ts';
+import { listSpies, membersNamed, nodesNamed, siblingOf, siblingsOf, type Member } from './stubs.ts';
+import type { Suite } from './suite.ts';
 import {
   followImports,
   isEntry,
@@ -41,7 +41,7 @@ import {
   listManualMocks,
   moduleMockedBy,
   packageFolderOf,
-} from './test-files.js';
+} from './test-files.ts';
 
 /** Packages that imitate a client and run no Lua. */
 const FAKES_WITHOUT_LUA = ['fakeredis', 'redis-js', 'redis-mock'];

@@ -1,8 +1,8 @@
 /** What a test's assertion expects of a value. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { constantTextOf } from '../../../semantic/strings/evaluate.js';
-import { isCallOf } from '../../../semantic/syntax/ast.js';
-import type { Node } from '../../../support/types.js';
+import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
+import { isCallOf } from '../../../semantic/syntax/ast.ts';
+import type { Node } from '../../../support/types.ts';
 
 const EQUALITY_MATCHERS = ['eq', 'eql', 'equal', 'equals', 'toBe', 'toEqual', 'toStrictEqual'];
 

@@ -1,11 +1,11 @@
 /** How Jest, Vitest, Sinon and the runners of Node.js and Bun spell tests, mocks and assertions. */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, functionsAround, isCallOf, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { memoize } from '../../../semantic/memoize.js';
-import { fileOf, nodesOfType, projectOf } from '../../../semantic/sources.js';
-import { constantTextOf } from '../../../semantic/strings/evaluate.js';
-import { once } from '../../../support/once.js';
-import type { CallExpression, Node } from '../../../support/types.js';
+import { calledOn, functionsAround, isCallOf, rootOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { memoize } from '../../../semantic/memoize.ts';
+import { fileOf, nodesOfType, projectOf } from '../../../semantic/sources.ts';
+import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
+import { once } from '../../../support/once.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
 
 /** Heuristic: the name of a client, or of a module or type that provides one. */
 export const CLIENT_WORD = /redis|valkey|upstash|\bkv\b/i;

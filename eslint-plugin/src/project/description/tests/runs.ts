@@ -10,11 +10,11 @@ import {
   parentOf,
   stringValue,
   wrapped,
-} from '../../../semantic/syntax/ast.js';
-import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { chainedCall, invocationOf } from '../../../semantic/syntax/functions.js';
-import { IMPORTS, WITH_TESTS } from '../../../semantic/reach.js';
-import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
+} from '../../../semantic/syntax/ast.ts';
+import { select, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { chainedCall, invocationOf } from '../../../semantic/syntax/functions.ts';
+import { IMPORTS, WITH_TESTS } from '../../../semantic/reach.ts';
+import { callersOf, referencesTo } from '../../../semantic/resolution/references.ts';
 import {
   fileOf,
   hasNodeOfType,
@@ -22,12 +22,12 @@ import {
   projectOf,
   SearchTooLarge,
   sourceOf,
-} from '../../../semantic/sources.js';
-import type { CallExpression, ClassNode, FunctionNode, Node } from '../../../support/types.js';
-import { callsIn, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';
-import { listSpies, membersNamed, nodesNamed } from './stubs.js';
-import type { Suite } from './suite.js';
-import { listLoadedByCall } from './test-files.js';
+} from '../../../semantic/sources.ts';
+import type { CallExpression, ClassNode, FunctionNode, Node } from '../../../support/types.ts';
+import { callsIn, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.ts';
+import { listSpies, membersNamed, nodesNamed } from './stubs.ts';
+import type { Suite } from './suite.ts';
+import { listLoadedByCall } from './test-files.ts';
 
 /** Code with more callers than this counts as run. */
 const MAX_FUNCTIONS = 60;

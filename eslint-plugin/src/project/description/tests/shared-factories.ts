@@ -1,9 +1,9 @@
 /** A helper that all tests load may export factories of doubles. Each counts only for the tests that use it. */
 import { functionName } from 'lockproof-engine/syntax';
-import { functionsAround } from '../../../semantic/syntax/ast.js';
-import { fileOf } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { isImportedByTests, isTestCode, listManualMocks, listSetups } from './test-files.js';
+import { functionsAround } from '../../../semantic/syntax/ast.ts';
+import { fileOf } from '../../../semantic/sources.ts';
+import type { Node } from '../../../support/types.ts';
+import { isImportedByTests, isTestCode, listManualMocks, listSetups } from './test-files.ts';
 
 /** False for the name of a declaration, and for an import or export under the same name. */
 export function isUse(node: Node): boolean {

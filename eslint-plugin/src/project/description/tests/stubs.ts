@@ -9,19 +9,19 @@ import {
   rootOf,
   unwrap,
   wrapped,
-} from '../../../semantic/syntax/ast.js';
-import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { chainedCall, invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { IMPORTS } from '../../../semantic/reach.js';
-import { referencesIn } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesByName, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { constantTextOf } from '../../../semantic/strings/evaluate.js';
-import { resolve, soleValueOf } from '../../../semantic/resolution/values.js';
-import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import { ARGUMENT_MATCHERS, callsIn, isStubMember, readsArguments, SETS_REPLY, SPIES } from './frameworks.js';
-import type { Suite } from './suite.js';
-import { isImportedByTests, listTestImporters } from './test-files.js';
+} from '../../../semantic/syntax/ast.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { chainedCall, invocationOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { IMPORTS } from '../../../semantic/reach.ts';
+import { referencesIn } from '../../../semantic/resolution/references.ts';
+import { fileOf, nodesByName, nodesOfType, textOf } from '../../../semantic/sources.ts';
+import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
+import { resolve, soleValueOf } from '../../../semantic/resolution/values.ts';
+import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
+import { ARGUMENT_MATCHERS, callsIn, isStubMember, readsArguments, SETS_REPLY, SPIES } from './frameworks.ts';
+import type { Suite } from './suite.ts';
+import { isImportedByTests, listTestImporters } from './test-files.ts';
 
 export type Member = TSESTree.MethodDefinition | TSESTree.Property | TSESTree.PropertyDefinition;
 

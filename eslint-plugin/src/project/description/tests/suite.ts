@@ -1,10 +1,10 @@
 /** One test file as its runner loads it: with its helpers, setup files and mocks. */
-import { defineSearch } from '../../../semantic/searches.js';
-import { fileOf, openProgram, projectOf } from '../../../semantic/sources.js';
-import { lazy } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
-import { foldersAbove } from '../../../workspace/files.js';
-import { listModuleMocks, listOriginals, type ModuleMock } from './frameworks.js';
+import { defineSearch } from '../../../semantic/searches.ts';
+import { fileOf, openProgram, projectOf } from '../../../semantic/sources.ts';
+import { lazy } from '../../../support/once.ts';
+import type { Node } from '../../../support/types.ts';
+import { foldersAbove } from '../../../workspace/files.ts';
+import { listModuleMocks, listOriginals, type ModuleMock } from './frameworks.ts';
 import {
   followImports,
   importsUnknownFile,
@@ -14,7 +14,7 @@ import {
   listSetups,
   moduleMockedBy,
   packageFolderOf,
-} from './test-files.js';
+} from './test-files.ts';
 
 export interface Suite {
   /** The test file, then the other test code. */

@@ -1,17 +1,17 @@
 /** Lists a project's tests with the files that are loaded for each. Nothing is parsed, so every list may be too long. */
-import { RUNTIME } from '../../../workspace/manifests.js';
-import { moduleNameOf } from '../../../semantic/resolution/references.js';
-import { defineSearch } from '../../../semantic/searches.js';
-import { fileOf, type Sources } from '../../../semantic/sources.js';
-import { addTo, closureOf } from '../../../support/groups.js';
-import type { Node } from '../../../support/types.js';
-import { foldersAbove, join } from '../../../workspace/files.js';
-import { jsonAt } from '../../../workspace/json.js';
-import { isScript } from '../../../workspace/languages.js';
-import { listSpecifiers } from '../../../workspace/module-facts.js';
-import { isTestFile } from '../../../workspace/settings.js';
-import { defineFact, definePathFilter } from '../../../workspace/text-facts.js';
-import { CLIENT_WORD } from './frameworks.js';
+import { RUNTIME } from '../../../workspace/manifests.ts';
+import { moduleNameOf } from '../../../semantic/resolution/references.ts';
+import { defineSearch } from '../../../semantic/searches.ts';
+import { fileOf, type Sources } from '../../../semantic/sources.ts';
+import { addTo, closureOf } from '../../../support/groups.ts';
+import type { Node } from '../../../support/types.ts';
+import { foldersAbove, join } from '../../../workspace/files.ts';
+import { jsonAt } from '../../../workspace/json.ts';
+import { isScript } from '../../../workspace/languages.ts';
+import { listSpecifiers } from '../../../workspace/module-facts.ts';
+import { isTestFile } from '../../../workspace/settings.ts';
+import { defineFact, definePathFilter } from '../../../workspace/text-facts.ts';
+import { CLIENT_WORD } from './frameworks.ts';
 
 /** Nearly every commit changes this, so only a stored search may read it. */
 export interface TestIndex {

@@ -1,13 +1,13 @@
 /** What the branches of a client-side owner check do, besides sending the command. */
 import { alwaysExits } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { functionOf, parentOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.js';
-import { holderOf } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { onlyStatementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import { asConstant, readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { functionOf, parentOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.ts';
+import { holderOf } from '../../../semantic/flow/reply-uses.ts';
+import { nodesIn } from '../../../semantic/sources.ts';
+import { onlyStatementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { asConstant, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
 
 /** The statements of a check that does nothing but send the command. */
 export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node] | null {

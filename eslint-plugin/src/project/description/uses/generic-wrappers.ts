@@ -1,10 +1,10 @@
 /** The operands and replies of commands that a function such as `cache.del(key)` forwards for any key. */
 import { isOneValue } from 'lockproof-engine';
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { argumentOfJson } from '../../../semantic/effects/built-ins.js';
-import type { RedisCommand } from '../../../semantic/redis/commands.js';
-import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
+import { functionOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { argumentOfJson } from '../../../semantic/effects/built-ins.ts';
+import type { RedisCommand } from '../../../semantic/redis/commands.ts';
+import { isEmptyValue } from '../../../semantic/resolution/definitions.ts';
 import {
   activationOf,
   asParameter,
@@ -13,28 +13,28 @@ import {
   resultsOf,
   senderOf,
   type Invocation,
-} from '../../../semantic/syntax/functions.js';
-import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.js';
-import { commandsIn } from '../../../semantic/sources.js';
-import { findKeySource, findListParameter } from '../../../semantic/flow/key-lists.js';
+} from '../../../semantic/syntax/functions.ts';
+import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.ts';
+import { commandsIn } from '../../../semantic/sources.ts';
+import { findKeySource, findListParameter } from '../../../semantic/flow/key-lists.ts';
 import {
   argumentOfSerialiser,
   findStringArgument,
   isSkipped,
   type StringArgument,
-} from '../../../semantic/flow/string-argument.js';
+} from '../../../semantic/flow/string-argument.ts';
 import {
   evaluateKey,
   evaluateString,
   identityOf,
   type CallStack,
-} from '../../../semantic/strings/evaluate.js';
-import { hasType } from '../../../semantic/types/infer.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
-import { isWrapper, listKeyParameters } from '../../key-search/keys.js';
-import type { JavaScriptUse } from './index.js';
+} from '../../../semantic/strings/evaluate.ts';
+import { hasType } from '../../../semantic/types/infer.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { FunctionNode, Node } from '../../../support/types.ts';
+import { isWrapper, listKeyParameters } from '../../key-search/keys.ts';
+import type { JavaScriptUse } from './index.ts';
 
 type Parameter = Pick<StringArgument, 'index' | 'variable'> & { readonly isRest?: boolean };
 

@@ -1,8 +1,8 @@
 /** Recognises the client-side check in front of a DEL or EXPIRE: `if ((await redis.get(key)) === token)` in its many forms. */
-import { functionOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
+import { functionOf, parentOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
 import {
   conditionsAround,
   holderOf,
@@ -13,15 +13,15 @@ import {
   widenTest,
   withEmptyFallback,
   type Test,
-} from '../../../semantic/flow/reply-uses.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { asParameter } from '../../../semantic/syntax/functions.js';
-import { asConstant, readsOf } from '../../../semantic/syntax/variables.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { asParameter } from '../../../semantic/syntax/functions.ts';
+import { asConstant, readsOf } from '../../../semantic/syntax/variables.ts';
 import { contains } from 'lockproof-engine/syntax';
-import { statementStartingWith, statementsIn } from '../../../semantic/syntax/statements.js';
-import type { JavaScriptUse } from './index.js';
-import { isPure } from '../../../semantic/effects/purity.js';
-import { declaresOne, findPlainCheck } from './check-branches.js';
+import { statementStartingWith, statementsIn } from '../../../semantic/syntax/statements.ts';
+import type { JavaScriptUse } from './index.ts';
+import { isPure } from '../../../semantic/effects/purity.ts';
+import { declaresOne, findPlainCheck } from './check-branches.ts';
 
 export interface Guard {
   readonly read: JavaScriptUse;

@@ -1,6 +1,6 @@
 /** The script that a fix writes for a renewal by a plain SET. It still takes a free key, and spares that of another owner. */
 import { outlineScript } from 'lockproof-engine/lua';
-import { lazy } from '../../../support/once.js';
+import { lazy } from '../../../support/once.ts';
 
 export const KEEP_SCRIPT = [
   "\tlocal owner = redis.call('get', KEYS[1])",

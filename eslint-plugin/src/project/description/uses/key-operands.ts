@@ -1,11 +1,11 @@
 /** What the key of a command may be, and what its value has in common with it. */
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { valuesOf } from '../../../semantic/resolution/definitions.js';
-import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { calledOn, calleeName } from '../../../semantic/syntax/ast.js';
-import { mayHaveType } from '../../../semantic/types/infer.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import type { JavaScriptUse } from './index.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
+import { calledOn, calleeName } from '../../../semantic/syntax/ast.ts';
+import { mayHaveType } from '../../../semantic/types/infer.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import type { JavaScriptUse } from './index.ts';
 
 export const mayBeList = (key: Node): boolean =>
   valuesOf(key).some(

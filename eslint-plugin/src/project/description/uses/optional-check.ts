@@ -1,12 +1,12 @@
 /** Recognises a release helper that reads and compares the value only if it is given a token. */
 import { alwaysExits } from 'lockproof-engine/syntax';
-import { asParameter } from '../../../semantic/syntax/functions.js';
-import { widenTest } from '../../../semantic/flow/reply-uses.js';
-import { bindingOf, declaratorOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { nextStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import { findComparison, standDirectlyBefore } from './guard.js';
-import type { JavaScriptUse } from './index.js';
+import { asParameter } from '../../../semantic/syntax/functions.ts';
+import { widenTest } from '../../../semantic/flow/reply-uses.ts';
+import { bindingOf, declaratorOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { nextStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { findComparison, standDirectlyBefore } from './guard.ts';
+import type { JavaScriptUse } from './index.ts';
 
 /** Gives such a DEL the helper's parameter as its value. */
 export function attachOptionalCheck(use: JavaScriptUse, reads: readonly JavaScriptUse[]): JavaScriptUse {

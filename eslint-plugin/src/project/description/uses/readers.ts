@@ -1,21 +1,21 @@
 /** Follows the value that a reader gets from the lock, to tell whether a token in its place would matter. */
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import type { RedisCommand } from '../../../semantic/redis/commands.js';
-import { invocationOf, isInvocation, patternOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { testsPresence } from '../../../semantic/flow/reply-uses.js';
-import type { CallStack } from '../../../semantic/strings/evaluate.js';
-import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
-import { WITH_TESTS } from '../../../semantic/reach.js';
-import { fileOf } from '../../../semantic/sources.js';
-import { isPublished } from '../../../workspace/manifests.js';
-import { isInApplication } from '../sites/callers.js';
-import type { LockUse, UseFact } from '../../records/index.js';
-import type { JavaScriptUse } from './index.js';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import type { RedisCommand } from '../../../semantic/redis/commands.ts';
+import { invocationOf, isInvocation, patternOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { testsPresence } from '../../../semantic/flow/reply-uses.ts';
+import type { CallStack } from '../../../semantic/strings/evaluate.ts';
+import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.ts';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../support/types.ts';
+import { WITH_TESTS } from '../../../semantic/reach.ts';
+import { fileOf } from '../../../semantic/sources.ts';
+import { isPublished } from '../../../workspace/manifests.ts';
+import { isInApplication } from '../sites/callers.ts';
+import type { LockUse, UseFact } from '../../records/index.ts';
+import type { JavaScriptUse } from './index.ts';
 
 type ReaderFact = Extract<UseFact, 'handsValueOn' | 'logsValue' | 'readValue'>;
 

@@ -1,13 +1,13 @@
 /** Decides what a command on the lock's key does to the lock. */
-import type { LockCall, FileLock } from '../../../locks/index.js';
-import { calledOn, functionOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
-import { batchOf, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { fallbackOf } from '../../../semantic/redis/optional-token.js';
-import { findGivenClient } from '../../../semantic/redis/runtime-calls.js';
-import { groupBy } from '../../../support/groups.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { activationOf } from '../../../semantic/syntax/functions.js';
+import type { LockCall, FileLock } from '../../../locks/index.ts';
+import { calledOn, functionOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { batchOf, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { fallbackOf } from '../../../semantic/redis/optional-token.ts';
+import { findGivenClient } from '../../../semantic/redis/runtime-calls.ts';
+import { groupBy } from '../../../support/groups.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { activationOf } from '../../../semantic/syntax/functions.ts';
 import {
   holderOf,
   isDropped,
@@ -16,19 +16,19 @@ import {
   readsOfReply,
   testsPresence,
   withEmptyFallback,
-} from '../../../semantic/flow/reply-uses.js';
-import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { isConcatenation, logCallAround } from '../../../semantic/flow/trace.js';
-import { textOf } from '../../../semantic/sources.js';
-import { liftOperand, parsesValue } from './generic-wrappers.js';
-import type { JavaScriptUse } from './index.js';
-import { shapeOfKeepScript } from './keep-script.js';
+} from '../../../semantic/flow/reply-uses.ts';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
+import { isConcatenation, logCallAround } from '../../../semantic/flow/trace.ts';
+import { textOf } from '../../../semantic/sources.ts';
+import { liftOperand, parsesValue } from './generic-wrappers.ts';
+import type { JavaScriptUse } from './index.ts';
+import { shapeOfKeepScript } from './keep-script.ts';
 import { deletesBlindly, holeName, outlineScript } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
-import { roleOfCommand } from '../../../semantic/redis/roles.js';
-import { isNamedAsLog, isSentence } from '../../../semantic/effects/logging.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { readsOf } from '../../../semantic/syntax/variables.js';
+import { roleOfCommand } from '../../../semantic/redis/roles.ts';
+import { isNamedAsLog, isSentence } from '../../../semantic/effects/logging.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { readsOf } from '../../../semantic/syntax/variables.ts';
 
 interface Description {
   readonly role: JavaScriptUse['role'];

@@ -1,12 +1,12 @@
 /** Recognises the command that a project sends when its script has failed. That command has to work on a server which refuses scripts. */
 import { ancestorsOf, contains, isFunction, protectedBlockOf } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, unwrap } from '../../../semantic/syntax/ast.js';
-import { isInvocation } from '../../../semantic/syntax/functions.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { commandAt, nodesIn } from '../../../semantic/sources.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import type { Node } from '../../../support/types.js';
+import { calleeName, functionOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { isInvocation } from '../../../semantic/syntax/functions.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { commandAt, nodesIn } from '../../../semantic/sources.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import type { Node } from '../../../support/types.ts';
 
 /** True if the call runs only after a script has failed, also in a helper that nothing else calls. */
 export function isFallbackOfScript(call: Node, seen: readonly Node[] = []): boolean {

@@ -1,23 +1,23 @@
 /** Reads one place that a key reaches: as a command on the lock, as harmless, or as unexplained. */
 import type { Effect } from 'lockproof-engine';
 import { commandSpec, namesCollection } from 'lockproof-engine/commands';
-import { listActs, type FileLock, type LockCall } from '../../../locks/index.js';
-import type { OpenFile } from '../../interfaces.js';
-import type { UseFact } from '../../records/index.js';
-import { calledOn, calleeName, wrapped } from '../../../semantic/syntax/ast.js';
+import { listActs, type FileLock, type LockCall } from '../../../locks/index.ts';
+import type { OpenFile } from '../../interfaces.ts';
+import type { UseFact } from '../../records/index.ts';
+import { calledOn, calleeName, wrapped } from '../../../semantic/syntax/ast.ts';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { commandName, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
-import { implementationsOf } from '../../../semantic/resolution/targets.js';
-import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
-import { activationOf, invocationOf, resultsOf, senderOf } from '../../../semantic/syntax/functions.js';
-import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings/evaluate.js';
-import { servesData } from '../../../semantic/strings/passed-keys.js';
-import { mayHaveType } from '../../../semantic/types/infer.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import { traceValue, type Flow } from '../../../semantic/flow/trace.js';
-import { commandAt, commandsIn, fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { commandName, replyNode, type RedisCommand } from '../../../semantic/redis/commands.ts';
+import { implementationsOf } from '../../../semantic/resolution/targets.ts';
+import { isDropped } from '../../../semantic/flow/reply-uses.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { activationOf, invocationOf, resultsOf, senderOf } from '../../../semantic/syntax/functions.ts';
+import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings/evaluate.ts';
+import { servesData } from '../../../semantic/strings/passed-keys.ts';
+import { mayHaveType } from '../../../semantic/types/infer.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import { traceValue, type Flow } from '../../../semantic/flow/trace.ts';
+import { commandAt, commandsIn, fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.ts';
 import {
   findVaryingArgument,
   isBranchForLists,
@@ -28,18 +28,18 @@ import {
   unpackKey,
   valueParameterOf,
   wrapperAround,
-} from './generic-wrappers.js';
-import type { KeySink } from '../../key-search/ends.js';
-import { isWrapper } from '../../key-search/keys.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { describeReader, worstOf } from './readers.js';
-import { describeCommand } from './roles.js';
-import { isCollection, libraryOf } from '../../../semantic/redis/clients.js';
-import { isMemoryStore } from '../../../semantic/redis/memory-stores.js';
-import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
-import { isKeptLeaseCall } from '../../../semantic/redis/runtime-calls.js';
-import { callsMissingExport } from '../../../semantic/resolution/missing-exports.js';
-import type { JavaScriptUse } from './index.js';
+} from './generic-wrappers.ts';
+import type { KeySink } from '../../key-search/ends.ts';
+import { isWrapper } from '../../key-search/keys.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { describeReader, worstOf } from './readers.ts';
+import { describeCommand } from './roles.ts';
+import { isCollection, libraryOf } from '../../../semantic/redis/clients.ts';
+import { isMemoryStore } from '../../../semantic/redis/memory-stores.ts';
+import { IMPORTS, PROJECT } from '../../../semantic/reach.ts';
+import { isKeptLeaseCall } from '../../../semantic/redis/runtime-calls.ts';
+import { callsMissingExport } from '../../../semantic/resolution/missing-exports.ts';
+import type { JavaScriptUse } from './index.ts';
 
 /** A place that receives the key, and is no command on the lock. */
 export type Unexplained = Extract<

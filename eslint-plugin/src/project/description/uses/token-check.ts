@@ -1,17 +1,17 @@
 /** Recognises a release helper that compares a token if it is given one, and otherwise only deletes the key. */
 import { isOneValue } from 'lockproof-engine';
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
-import { evaluateKey } from '../../../semantic/strings/evaluate.js';
-import { functionOf } from '../../../semantic/syntax/ast.js';
-import { asParameter, isInvocation } from '../../../semantic/syntax/functions.js';
-import { isLogCall } from '../../../semantic/effects/logging.js';
-import { findAbsentInput, findTokenBranch } from '../../../semantic/redis/optional-token.js';
-import { isEquality, testsPresence, widenTest } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { readsOf } from '../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import type { JavaScriptUse } from './index.js';
+import { evaluateKey } from '../../../semantic/strings/evaluate.ts';
+import { functionOf } from '../../../semantic/syntax/ast.ts';
+import { asParameter, isInvocation } from '../../../semantic/syntax/functions.ts';
+import { isLogCall } from '../../../semantic/effects/logging.ts';
+import { findAbsentInput, findTokenBranch } from '../../../semantic/redis/optional-token.ts';
+import { isEquality, testsPresence, widenTest } from '../../../semantic/flow/reply-uses.ts';
+import { nodesIn } from '../../../semantic/sources.ts';
+import { statementsIn } from '../../../semantic/syntax/statements.ts';
+import { readsOf } from '../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
+import type { JavaScriptUse } from './index.ts';
 
 export interface TokenCheck {
   readonly check: TSESTree.ConditionalExpression | TSESTree.IfStatement;

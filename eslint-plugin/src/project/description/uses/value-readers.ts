@@ -4,18 +4,18 @@
  */
 import { compareKeys } from 'lockproof-engine';
 import { defineScan } from 'lockproof-engine/scans';
-import { groupBy } from '../../../support/groups.js';
-import { escapeRegExp } from '../../../support/regexp.js';
-import { calleeName, wrapped } from '../../../semantic/syntax/ast.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.js';
-import { constantTextOf, evaluateString, type CallStack } from '../../../semantic/strings/evaluate.js';
-import { traceValue } from '../../../semantic/flow/trace.js';
-import { commandAt, fileOf, nodesOfType, searchPrograms } from '../../../semantic/sources.js';
-import { replyNode } from '../../../semantic/redis/commands.js';
-import { listPatterns } from '../../key-search/spellings.js';
-import { defineFacts } from '../../../workspace/text-facts.js';
+import { groupBy } from '../../../support/groups.ts';
+import { escapeRegExp } from '../../../support/regexp.ts';
+import { calleeName, wrapped } from '../../../semantic/syntax/ast.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.ts';
+import { constantTextOf, evaluateString, type CallStack } from '../../../semantic/strings/evaluate.ts';
+import { traceValue } from '../../../semantic/flow/trace.ts';
+import { commandAt, fileOf, nodesOfType, searchPrograms } from '../../../semantic/sources.ts';
+import { replyNode } from '../../../semantic/redis/commands.ts';
+import { listPatterns } from '../../key-search/spellings.ts';
+import { defineFacts } from '../../../workspace/text-facts.ts';
 
 interface ValueReader {
   readonly call: CallExpression;

@@ -4,14 +4,14 @@
  */
 import { outlineScript } from 'lockproof-engine/lua';
 import { ancestorsOf, contains, exitsBlock } from 'lockproof-engine/syntax';
-import { functionOf, wrapped } from '../../../semantic/syntax/ast.js';
-import { chainedCall, isInvocation, resultsOf } from '../../../semantic/syntax/functions.js';
-import { callersOf } from '../../../semantic/resolution/references.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { resolve } from '../../../semantic/resolution/values.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { scriptTextOf } from './roles.js';
-import type { JavaScriptUse } from './index.js';
+import { functionOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { chainedCall, isInvocation, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
+import { nodesIn } from '../../../semantic/sources.ts';
+import { resolve } from '../../../semantic/resolution/values.ts';
+import type { CallExpression, Node } from '../../../support/types.ts';
+import { scriptTextOf } from './roles.ts';
+import type { JavaScriptUse } from './index.ts';
 
 /** An update that may be in flight beside the command. The command itself counts, since it may run twice at once. */
 export function findConcurrentUpdate(

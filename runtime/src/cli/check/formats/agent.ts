@@ -1,9 +1,9 @@
 /** `--format agent`: one line per finding, for coding agents and scripts. The steps of a repair are indented below its last finding. */
-import { mapRepairs } from '../repairs.js';
-import { ruleName, verdictOf } from '../result.js';
-import type { Run } from '../run.js';
-import { formatSteps, summarizeRepair } from './repair.js';
-import { printSummary } from './summary.js';
+import { mapRepairs } from '../repairs.ts';
+import { ruleName, verdictOf } from '../result.ts';
+import type { Run } from '../run.ts';
+import { formatSteps, summarizeRepair } from './repair.ts';
+import { printSummary } from './summary.ts';
 import {
   describeDoubt,
   describeNextStep,
@@ -11,7 +11,7 @@ import {
   formatPosition,
   locateLock,
   nameLock,
-} from './wording.js';
+} from './wording.ts';
 
 export function printForAgent(run: Run): void {
   const { result, options, terminal } = run;

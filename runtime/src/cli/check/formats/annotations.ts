@@ -1,10 +1,10 @@
 /** GitHub and GitLab show a finding beside a change only if it is on a changed line. So a new call of a recorded helper is marked itself. */
 import type { Location } from 'eslint-plugin-lockproof/project';
 import { durationIn } from 'eslint-plugin-lockproof/text';
-import { relativePath } from '../../paths.js';
-import { singleLine } from '../../terminal.js';
-import type { ReportedFinding } from '../result.js';
-import type { Run } from '../run.js';
+import { relativePath } from '../../paths.ts';
+import { singleLine } from '../../terminal.ts';
+import type { ReportedFinding } from '../result.ts';
+import type { Run } from '../run.ts';
 
 interface Annotation {
   readonly finding: ReportedFinding;

@@ -1,13 +1,13 @@
 /** One entry of the default output: a defect at the place to change, its harm and its fix. */
 import type { Finding, Role } from 'eslint-plugin-lockproof/project';
-import { singleLine, wrapped } from '../../terminal.js';
-import type { Entry } from '../repairs.js';
-import { ruleName, type ReportedFinding } from '../result.js';
-import type { Run } from '../run.js';
-import { drawFrame, type Label } from './frame.js';
-import { drawPreview } from './preview.js';
-import { formatSteps, summarizeRepair } from './repair.js';
-import { formatExplainCommand, formatPosition, paragraph } from './wording.js';
+import { singleLine, wrapped } from '../../terminal.ts';
+import type { Entry } from '../repairs.ts';
+import { ruleName, type ReportedFinding } from '../result.ts';
+import type { Run } from '../run.ts';
+import { drawFrame, type Label } from './frame.ts';
+import { drawPreview } from './preview.ts';
+import { formatSteps, summarizeRepair } from './repair.ts';
+import { formatExplainCommand, formatPosition, paragraph } from './wording.ts';
 
 type Place = Pick<Label, 'path' | 'range'>;
 type Step = NonNullable<Finding['outline']>['steps'][number];

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { relativePath } from '../../paths.js';
-import type { ReportedFinding } from '../result.js';
+import { relativePath } from '../../paths.ts';
+import type { ReportedFinding } from '../result.ts';
 
 /**
  * Identifies each finding of one report across moved lines. GitHub and GitLab store these hashes, so their input must not change.

@@ -1,14 +1,14 @@
 /** What `--fix` changed, or would change. */
 import { dirname } from 'node:path';
-import { groupBy } from '../../groups.js';
-import { formatCommand } from '../../invocation.js';
-import { unifiedDiff } from '../../lines.js';
-import { relativePath } from '../../paths.js';
-import { installingAll } from '../../project.js';
-import { singleLine, wrapped, type Style } from '../../terminal.js';
-import { findingId, ruleName, type FixPlan } from '../result.js';
-import type { Run } from '../run.js';
-import { formatPosition, nameLock } from './wording.js';
+import { groupBy } from '../../groups.ts';
+import { formatCommand } from '../../invocation.ts';
+import { unifiedDiff } from '../../lines.ts';
+import { relativePath } from '../../paths.ts';
+import { installingAll } from '../../project.ts';
+import { singleLine, wrapped, type Style } from '../../terminal.ts';
+import { findingId, ruleName, type FixPlan } from '../result.ts';
+import type { Run } from '../run.ts';
+import { formatPosition, nameLock } from './wording.ts';
 
 const RENEWAL_RULE = 'require-renewal';
 const DIFF_STYLES: Readonly<Record<string, Style>> = { '+': 'green', '-': 'red', '@': 'cyan' };

@@ -1,9 +1,9 @@
 /** A code frame: source lines, with a label under each marked call. */
 import type { Location } from 'eslint-plugin-lockproof/project';
-import { groupBy } from '../../groups.js';
-import { widthOf, wrapped } from '../../terminal.js';
-import type { Run } from '../run.js';
-import { formatPosition } from './wording.js';
+import { groupBy } from '../../groups.ts';
+import { widthOf, wrapped } from '../../terminal.ts';
+import type { Run } from '../run.ts';
+import { formatPosition } from './wording.ts';
 
 export interface Label extends Pick<Location, 'path' | 'range'> {
   readonly text: string;

@@ -1,12 +1,12 @@
 /** `--format github`: workflow commands, which GitHub Actions shows as annotations on a pull request. */
 import type { Location } from 'eslint-plugin-lockproof/project';
-import { relativePath } from '../../paths.js';
-import { mapRepairs } from '../repairs.js';
-import { listIncomplete, listUndecided } from '../result.js';
-import type { Run } from '../run.js';
-import { listAnnotations } from './annotations.js';
-import { summarizeRepair } from './repair.js';
-import { printSummary } from './summary.js';
+import { relativePath } from '../../paths.ts';
+import { mapRepairs } from '../repairs.ts';
+import { listIncomplete, listUndecided } from '../result.ts';
+import type { Run } from '../run.ts';
+import { listAnnotations } from './annotations.ts';
+import { summarizeRepair } from './repair.ts';
+import { printSummary } from './summary.ts';
 import {
   describeCommentFault,
   describeDoubt,
@@ -14,7 +14,7 @@ import {
   describeSettling,
   locateLock,
   type Position,
-} from './wording.js';
+} from './wording.ts';
 
 type Span = Position & Partial<Pick<Location, 'endLine' | 'endColumn'>>;
 

@@ -1,10 +1,10 @@
 /** GitLab's Code Quality report: https://docs.gitlab.com/ci/testing/code_quality/ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ancestorsOf, relativePath } from '../../paths.js';
-import type { Run } from '../run.js';
-import { listAnnotations } from './annotations.js';
-import { createFingerprinter } from './fingerprint.js';
+import { ancestorsOf, relativePath } from '../../paths.ts';
+import type { Run } from '../run.ts';
+import { listAnnotations } from './annotations.ts';
+import { createFingerprinter } from './fingerprint.ts';
 
 /**
  * The project around the working folder. A finding has only one fingerprint here, and the jobs of a repository's packages have

@@ -1,6 +1,6 @@
 /** The commands that a run suggests next. They keep its scope, so that a pasted one edits no other files. */
-import { formatCommand } from '../../invocation.js';
-import type { CheckOptions } from '../options.js';
+import { formatCommand } from '../../invocation.ts';
+import type { CheckOptions } from '../options.ts';
 
 const flag = (name: string, values: string | readonly string[] = []): string[] =>
   [values].flat().flatMap((value) => [`--${name}`, value]);

@@ -1,12 +1,12 @@
 /** `--json`. Scripts depend on these fields: add new ones, but never remove or rename one. */
 import type { Basis, Gap, Location, Lock, Repair, RepairStep } from 'eslint-plugin-lockproof/project';
-import { relativePath } from '../../paths.js';
-import { mapRepairs } from '../repairs.js';
-import { countFiles, countLocks, findingId, ruleName, verdictOf, type ReportedFinding } from '../result.js';
-import type { Run } from '../run.js';
-import { installCommandOf, listDiffs } from './fixes.js';
-import { summarizeRepair } from './repair.js';
-import { describeCommentFault, describeSettling } from './wording.js';
+import { relativePath } from '../../paths.ts';
+import { mapRepairs } from '../repairs.ts';
+import { countFiles, countLocks, findingId, ruleName, verdictOf, type ReportedFinding } from '../result.ts';
+import type { Run } from '../run.ts';
+import { installCommandOf, listDiffs } from './fixes.ts';
+import { summarizeRepair } from './repair.ts';
+import { describeCommentFault, describeSettling } from './wording.ts';
 
 const withFile = <Item extends { path: string }>({ path, ...rest }: Item) => ({
   file: relativePath(path),

@@ -1,10 +1,10 @@
 /** One entry of `--locks`. A passing lock has one line and its assumptions; any other also its commands, evidence and obligations. */
 import type { Basis, Finding, Gap, Lock, ObligationRow } from 'eslint-plugin-lockproof/project';
-import { groupBy } from '../../groups.js';
-import { wrapped } from '../../terminal.js';
-import { ruleName, verdictOf } from '../result.js';
-import type { Run } from '../run.js';
-import { describeSettling, formatPosition, locateLock, nameLock, paragraph } from './wording.js';
+import { groupBy } from '../../groups.ts';
+import { wrapped } from '../../terminal.ts';
+import { ruleName, verdictOf } from '../result.ts';
+import type { Run } from '../run.ts';
+import { describeSettling, formatPosition, locateLock, nameLock, paragraph } from './wording.ts';
 
 const COLORS = {
   pass: 'green',

@@ -1,8 +1,8 @@
 /** The first lines of a fix, as a diff without context. */
 import type { Finding, Rewrite } from 'eslint-plugin-lockproof/project';
-import { hunksBetween } from '../../lines.js';
-import type { Run } from '../run.js';
-import { clip, commonIndent, expandTabs, formatRow } from './frame.js';
+import { hunksBetween } from '../../lines.ts';
+import type { Run } from '../run.ts';
+import { clip, commonIndent, expandTabs, formatRow } from './frame.ts';
 
 const MAX_ROWS = 8;
 

@@ -1,9 +1,9 @@
 /** A repair by hand: its summary, then numbered steps with the code to write. */
 import type { Repair, RepairStep } from 'eslint-plugin-lockproof/project';
-import { wrapped } from '../../terminal.js';
-import type { ReportedFinding } from '../result.js';
-import type { Run } from '../run.js';
-import { formatPlaces, paragraph } from './wording.js';
+import { wrapped } from '../../terminal.ts';
+import type { ReportedFinding } from '../result.ts';
+import type { Run } from '../run.ts';
+import { formatPlaces, paragraph } from './wording.ts';
 
 const STEP_INDENT = '       ';
 

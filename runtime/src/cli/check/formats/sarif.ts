@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { isAbsolute, join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Location, Lock } from 'eslint-plugin-lockproof/project';
-import { parseExplanation } from '../../explain/page.js';
-import { relativePath } from '../../paths.js';
-import { runningLockproof } from '../../project.js';
-import { version } from '../../installation.js';
-import { mapRepairs } from '../repairs.js';
+import { parseExplanation } from '../../explain/page.ts';
+import { relativePath } from '../../paths.ts';
+import { runningLockproof } from '../../project.ts';
+import { version } from '../../installation.ts';
+import { mapRepairs } from '../repairs.ts';
 import {
   countLocks,
   hasFailed,
@@ -15,12 +15,12 @@ import {
   listUndecided,
   ruleName,
   type ReportedFinding,
-} from '../result.js';
-import type { Run } from '../run.js';
-import { listAnnotations } from './annotations.js';
-import { createFingerprinter } from './fingerprint.js';
-import { summarizeRepair } from './repair.js';
-import { describeDoubt } from './wording.js';
+} from '../result.ts';
+import type { Run } from '../run.ts';
+import { listAnnotations } from './annotations.ts';
+import { createFingerprinter } from './fingerprint.ts';
+import { summarizeRepair } from './repair.ts';
+import { describeDoubt } from './wording.ts';
 
 const MAX_RELATED_LOCATIONS = 20;
 

@@ -1,11 +1,11 @@
 /** The end of every text format: the files that were not analysed, the baseline, the fixes and the counts. */
-import { EXIT } from '../../command.js';
-import { groupBy } from '../../groups.js';
-import { countChecked, countLocks, exitCodeOf, findSearchLimit, listIncomplete } from '../result.js';
-import type { Run } from '../run.js';
-import { printFixes } from './fixes.js';
-import { formatRerun } from './hints.js';
-import { describeCommentFault, formatPosition } from './wording.js';
+import { EXIT } from '../../command.ts';
+import { groupBy } from '../../groups.ts';
+import { countChecked, countLocks, exitCodeOf, findSearchLimit, listIncomplete } from '../result.ts';
+import type { Run } from '../run.ts';
+import { printFixes } from './fixes.ts';
+import { formatRerun } from './hints.ts';
+import { describeCommentFault, formatPosition } from './wording.ts';
 
 export function printSummary(run: Run): void {
   const { result, options, terminal } = run;

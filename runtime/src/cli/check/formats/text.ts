@@ -1,10 +1,10 @@
 /** The default output: one entry per defect, then the undecided locks. `--locks` lists every lock first. */
-import { listEntries } from '../repairs.js';
-import { listUndecided, verdictOf } from '../result.js';
-import type { Run } from '../run.js';
-import { formatDefect } from './defect.js';
-import { formatLock } from './lock.js';
-import { printSummary } from './summary.js';
+import { listEntries } from '../repairs.ts';
+import { listUndecided, verdictOf } from '../result.ts';
+import type { Run } from '../run.ts';
+import { formatDefect } from './defect.ts';
+import { formatLock } from './lock.ts';
+import { printSummary } from './summary.ts';
 import {
   describeSettling,
   explainDoubt,
@@ -12,8 +12,8 @@ import {
   locateLock,
   nameLock,
   paragraph,
-} from './wording.js';
-import { formatRerun } from './hints.js';
+} from './wording.ts';
+import { formatRerun } from './hints.ts';
 
 /** More previews would bury the other entries; `--fix-dry-run` prints them all. */
 const MAX_PREVIEWS = 2;

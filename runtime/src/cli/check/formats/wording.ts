@@ -1,11 +1,11 @@
 /** Phrases that several output formats share. */
 import type { CommentFault, Location, Lock } from 'eslint-plugin-lockproof/project';
-import { groupBy } from '../../groups.js';
-import { formatCommand } from '../../invocation.js';
-import { relativePath } from '../../paths.js';
-import { singleLine, wrapped } from '../../terminal.js';
-import { ruleName, type ReportedFinding } from '../result.js';
-import type { Run } from '../run.js';
+import { groupBy } from '../../groups.ts';
+import { formatCommand } from '../../invocation.ts';
+import { relativePath } from '../../paths.ts';
+import { singleLine, wrapped } from '../../terminal.ts';
+import { ruleName, type ReportedFinding } from '../result.ts';
+import type { Run } from '../run.ts';
 
 export interface Position {
   readonly path: string;

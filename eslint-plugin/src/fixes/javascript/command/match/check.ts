@@ -1,9 +1,9 @@
 /** Decides what becomes of the client-side check in front of a DEL or EXPIRE. */
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { statementStartingWith } from '../../../../semantic/syntax/statements.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
-import { findPlainCheck } from '../../../../project/description/uses/check-branches.js';
-import type { Guard } from '../../../../project/description/uses/guard.js';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { statementStartingWith } from '../../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node } from '../../../../support/types.ts';
+import { findPlainCheck } from '../../../../project/description/uses/check-branches.ts';
+import type { Guard } from '../../../../project/description/uses/guard.ts';
 
 export type MergedCheck = { readonly guard: Guard } &
   /** The check only sends the command, so the call replaces it. `condition` is what else it tests. */

@@ -3,22 +3,22 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import {
   findAwaitingStatement,
   isLogStatement,
-} from '../../../../project/description/uses/check-branches.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+} from '../../../../project/description/uses/check-branches.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
 import {
   functionOf,
   propertyValuesOf,
   rootOf,
   stringValue,
   unwrap,
-} from '../../../../semantic/syntax/ast.js';
-import { isInTryHandler } from '../../../../semantic/syntax/functions.js';
-import { holderOf } from '../../../../semantic/flow/reply-uses.js';
-import { commandAt, hasNodeOfType, nodesIn } from '../../../../semantic/sources.js';
-import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.js';
-import { bindingOf } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import type { CallFacts } from './placement.js';
+} from '../../../../semantic/syntax/ast.ts';
+import { isInTryHandler } from '../../../../semantic/syntax/functions.ts';
+import { holderOf } from '../../../../semantic/flow/reply-uses.ts';
+import { commandAt, hasNodeOfType, nodesIn } from '../../../../semantic/sources.ts';
+import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.ts';
+import { bindingOf } from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.ts';
+import type { CallFacts } from './placement.ts';
 
 /** The claims that stand in the command's block, and so can read its outcome. */
 export interface Claims {

@@ -1,20 +1,20 @@
 /** Finds the form in which one release or renewal can be made atomic. A form is plain data, and holds every decision for its writer. */
 import { findForceTest } from 'lockproof-engine';
-import { followsFromKey, mayBeList } from '../../../../project/description/uses/key-operands.js';
-import { isAcquire, isPaired, withCallers } from '../../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { deletesAmongOtherWork } from '../../../../project/description/uses/roles.js';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { isPresenceAt } from '../../../../semantic/flow/reply-uses.js';
-import { resolve } from '../../../../semantic/resolution/values.js';
-import { nodesIn, textOf } from '../../../../semantic/sources.js';
-import { decline } from '../../../plan/draft.js';
-import { findOwnerSwitch } from '../../../../project/description/sites/owner-switch.js';
-import type { TokenRef } from '../token-ref.js';
-import { answersCallback, matchCallback, matchQueued, type ScriptInPlace } from './in-place.js';
-import { matchOtherKeys, type OtherKeys } from './other-keys.js';
-import { matchPlainCommand, type LockContext, type PlainCommand } from './plain.js';
-import { isFallbackOfScript } from '../../../../project/description/uses/script-fallback.js';
+import { followsFromKey, mayBeList } from '../../../../project/description/uses/key-operands.ts';
+import { isAcquire, isPaired, withCallers } from '../../../../project/description/sites/index.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { deletesAmongOtherWork } from '../../../../project/description/uses/roles.ts';
+import { functionOf } from '../../../../semantic/syntax/ast.ts';
+import { isPresenceAt } from '../../../../semantic/flow/reply-uses.ts';
+import { resolve } from '../../../../semantic/resolution/values.ts';
+import { nodesIn, textOf } from '../../../../semantic/sources.ts';
+import { decline } from '../../../plan/draft.ts';
+import { findOwnerSwitch } from '../../../../project/description/sites/owner-switch.ts';
+import type { TokenRef } from '../token-ref.ts';
+import { answersCallback, matchCallback, matchQueued, type ScriptInPlace } from './in-place.ts';
+import { matchOtherKeys, type OtherKeys } from './other-keys.ts';
+import { matchPlainCommand, type LockContext, type PlainCommand } from './plain.ts';
+import { isFallbackOfScript } from '../../../../project/description/uses/script-fallback.ts';
 
 /** @throws {Obstacle} if the command has no form */
 export function matchCommand(

@@ -1,23 +1,23 @@
 /** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.ts';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
 import {
   conditionsOf,
   holderOf,
   isDropped,
   outcomeAt,
   testsOf,
-} from '../../../../semantic/flow/reply-uses.js';
-import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
-import { nodesIn, textOf } from '../../../../semantic/sources.js';
-import { nextStatement, statementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
-import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree, Variable } from '../../../../support/types.js';
-import { decline } from '../../../plan/draft.js';
-import { listTriesAround } from '../../../../project/description/errors.js';
-import { maySkipCall } from '../../../../project/description/sites/only-releases.js';
+} from '../../../../semantic/flow/reply-uses.ts';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.ts';
+import { nodesIn, textOf } from '../../../../semantic/sources.ts';
+import { nextStatement, statementOf, statementsIn } from '../../../../semantic/syntax/statements.ts';
+import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, TSESTree, Variable } from '../../../../support/types.ts';
+import { decline } from '../../../plan/draft.ts';
+import { listTriesAround } from '../../../../project/description/errors.ts';
+import { maySkipCall } from '../../../../project/description/sites/only-releases.ts';
 
 /** A flag that says whether the lock was acquired, to be declared above the `try`. */
 export interface HeldFlag {

@@ -1,18 +1,18 @@
 /** Matches a command in a batch or with a callback. The script replies 1 or 0 as the command did, so the batch or the callback stays. */
 import { dialectOf } from 'lockproof-engine/clients';
-import { mayBeList } from '../../../../project/description/uses/key-operands.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { unwrap } from '../../../../semantic/syntax/ast.js';
-import { execOf, type RedisCommand } from '../../../../semantic/redis/commands.js';
-import { isDropped } from '../../../../semantic/flow/reply-uses.js';
-import { isTypeScript } from '../../../../semantic/sources.js';
-import type { Node } from '../../../../support/types.js';
-import { unlessDeclined, type Caveat } from '../../../plan/draft.js';
-import { channelOf, channelOfClient, findCallback } from '../channel.js';
-import { hasSpread, repliesWithBooleans } from '../client.js';
-import { ttlOf } from '../operands.js';
-import type { TokenRef } from '../token-ref.js';
-import { matchScript, type Script } from './sender.js';
+import { mayBeList } from '../../../../project/description/uses/key-operands.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { unwrap } from '../../../../semantic/syntax/ast.ts';
+import { execOf, type RedisCommand } from '../../../../semantic/redis/commands.ts';
+import { isDropped } from '../../../../semantic/flow/reply-uses.ts';
+import { isTypeScript } from '../../../../semantic/sources.ts';
+import type { Node } from '../../../../support/types.ts';
+import { unlessDeclined, type Caveat } from '../../../plan/draft.ts';
+import { channelOf, channelOfClient, findCallback } from '../channel.ts';
+import { hasSpread, repliesWithBooleans } from '../client.ts';
+import { ttlOf } from '../operands.ts';
+import type { TokenRef } from '../token-ref.ts';
+import { matchScript, type Script } from './sender.ts';
 
 /** The script takes the place of this method. */
 export type ScriptInPlace = {

@@ -1,20 +1,20 @@
 /** Where an owner check has to stay, a command that finds the lock lost takes the path that the code has for another holder. */
 import { contains } from 'lockproof-engine/syntax';
-import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { isInTryHandler } from '../../../../semantic/syntax/functions.js';
-import { conditionsAround, isDropped } from '../../../../semantic/flow/reply-uses.js';
-import { nodesIn, nodesOfType, sourceOf } from '../../../../semantic/sources.js';
+import { isLogStatement } from '../../../../project/description/uses/check-branches.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { functionOf } from '../../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { isInTryHandler } from '../../../../semantic/syntax/functions.ts';
+import { conditionsAround, isDropped } from '../../../../semantic/flow/reply-uses.ts';
+import { nodesIn, nodesOfType, sourceOf } from '../../../../semantic/sources.ts';
 import {
   statementOf,
   statementsAfter,
   statementsIn,
   upToExit,
-} from '../../../../semantic/syntax/statements.js';
-import { bindingOf, variablesIn, writesOf } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
+} from '../../../../semantic/syntax/statements.ts';
+import { bindingOf, variablesIn, writesOf } from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, TSESTree } from '../../../../support/types.ts';
 
 /** The `return` or `throw` of that path, which is repeated behind the command. */
 export interface Refusal {

@@ -2,15 +2,15 @@
 import { isOnePattern } from 'lockproof-engine';
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import type { Site } from '../../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionsAround, isOptionalChain, unwrap } from '../../../../semantic/syntax/ast.js';
-import type { RedisCommand } from '../../../../semantic/redis/commands.js';
-import { ownerOf } from '../../../../semantic/types/contracts.js';
-import { asParameter, resultsOf } from '../../../../semantic/syntax/functions.js';
-import { targetOf, valuesOf } from '../../../../semantic/resolution/definitions.js';
-import { callersOf } from '../../../../semantic/resolution/references.js';
-import { isDropped } from '../../../../semantic/flow/reply-uses.js';
+import type { Site } from '../../../../project/description/sites/index.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { functionsAround, isOptionalChain, unwrap } from '../../../../semantic/syntax/ast.ts';
+import type { RedisCommand } from '../../../../semantic/redis/commands.ts';
+import { ownerOf } from '../../../../semantic/types/contracts.ts';
+import { asParameter, resultsOf } from '../../../../semantic/syntax/functions.ts';
+import { targetOf, valuesOf } from '../../../../semantic/resolution/definitions.ts';
+import { callersOf } from '../../../../semantic/resolution/references.ts';
+import { isDropped } from '../../../../semantic/flow/reply-uses.ts';
 import {
   fileOf,
   hasNodeOfType,
@@ -18,23 +18,23 @@ import {
   nodesIn,
   sourceOf,
   textOf,
-} from '../../../../semantic/sources.js';
-import { evaluateKey } from '../../../../semantic/strings/evaluate.js';
-import { hasType } from '../../../../semantic/types/infer.js';
-import { resolve } from '../../../../semantic/resolution/values.js';
+} from '../../../../semantic/sources.ts';
+import { evaluateKey } from '../../../../semantic/strings/evaluate.ts';
+import { hasType } from '../../../../semantic/types/infer.ts';
+import { resolve } from '../../../../semantic/resolution/values.ts';
 import {
   asConstant,
   bindingOf,
   declaratorOf,
   readsOf,
   variableNamed,
-} from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
-import { annotatedTypeOf } from '../../text/parameters.js';
-import { listCompareAndDeletes, listOtherCallees } from '../../wrapper/own-release.js';
-import { matchReply } from './reply.js';
-import type { Script } from './sender.js';
+} from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.ts';
+import { isAlwaysSet, writeOwnWarning } from '../../text/logger.ts';
+import { annotatedTypeOf } from '../../text/parameters.ts';
+import { listCompareAndDeletes, listOtherCallees } from '../../wrapper/own-release.ts';
+import { matchReply } from './reply.ts';
+import type { Script } from './sender.ts';
 
 export interface LocalHelper {
   readonly name: string;

@@ -1,20 +1,20 @@
 /** Matches a DEL of the lock together with other keys. */
 import { areReadAlike, isOneValue } from 'lockproof-engine';
-import { findAwaitingStatement } from '../../../../project/description/uses/check-branches.js';
-import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { isPure } from '../../../../semantic/effects/purity.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { evaluateKey, evaluateString } from '../../../../semantic/strings/evaluate.js';
-import { functionOf, isCallback, isOptionalChain } from '../../../../semantic/syntax/ast.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
-import { decline } from '../../../plan/draft.js';
-import { findCallback } from '../channel.js';
-import { withEmptyFallback } from '../../../../semantic/flow/reply-uses.js';
-import { isResultUnread } from './reply.js';
-import { isErrorHandled } from '../../../../semantic/syntax/functions.js';
+import { findAwaitingStatement } from '../../../../project/description/uses/check-branches.ts';
+import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.ts';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { isPure } from '../../../../semantic/effects/purity.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { evaluateKey, evaluateString } from '../../../../semantic/strings/evaluate.ts';
+import { functionOf, isCallback, isOptionalChain } from '../../../../semantic/syntax/ast.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node } from '../../../../support/types.ts';
+import { decline } from '../../../plan/draft.ts';
+import { findCallback } from '../channel.ts';
+import { withEmptyFallback } from '../../../../semantic/flow/reply-uses.ts';
+import { isResultUnread } from './reply.ts';
+import { isErrorHandled } from '../../../../semantic/syntax/functions.ts';
 
 /** The keys that get a DEL of their own, above this statement. */
 export interface OtherKeys {

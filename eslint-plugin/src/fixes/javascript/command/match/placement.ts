@@ -1,17 +1,17 @@
 /** Decides where the outcome of an atomic call goes, and what the code then does for a lost lease. */
-import type { Site } from '../../../../project/description/sites/index.js';
-import { findPlainCheck } from '../../../../project/description/uses/check-branches.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { isDropped } from '../../../../semantic/flow/reply-uses.js';
-import type { CallExpression } from '../../../../support/types.js';
-import { decline, doubtsAt, type Caveat } from '../../../plan/draft.js';
-import { matchMergedCheck, type MergedCheck } from './check.js';
-import { matchClaims, type Claims, type Denial } from './claims.js';
-import { matchKeptCheck, type JoinedCheck, type Refusal } from './kept-check.js';
-import { matchRenewalLoss, type RenewalLoss } from './renewal-loss.js';
-import { matchReply, type ReplyUse } from './reply.js';
-import type { StepDown } from './step-down.js';
+import type { Site } from '../../../../project/description/sites/index.ts';
+import { findPlainCheck } from '../../../../project/description/uses/check-branches.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { isDropped } from '../../../../semantic/flow/reply-uses.ts';
+import type { CallExpression } from '../../../../support/types.ts';
+import { decline, doubtsAt, type Caveat } from '../../../plan/draft.ts';
+import { matchMergedCheck, type MergedCheck } from './check.ts';
+import { matchClaims, type Claims, type Denial } from './claims.ts';
+import { matchKeptCheck, type JoinedCheck, type Refusal } from './kept-check.ts';
+import { matchRenewalLoss, type RenewalLoss } from './renewal-loss.ts';
+import { matchReply, type ReplyUse } from './reply.ts';
+import type { StepDown } from './step-down.ts';
 
 export interface Placement {
   readonly place: Claims | JoinedCheck | MergedCheck | ReplyUse;

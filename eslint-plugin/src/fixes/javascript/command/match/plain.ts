@@ -1,44 +1,44 @@
 /** Matches a release or renewal of one key that returns a promise: who sends it, where it goes, and what a lost lease does. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { isPaired, type Site } from '../../../../project/description/sites/index.js';
-import { isOnlyCleanUp } from '../../../../project/description/sites/reliance.js';
-import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
-import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
-import type { Guard } from '../../../../project/description/uses/guard.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { isInvocation } from '../../../../semantic/syntax/functions.js';
-import { isLogCall } from '../../../../semantic/effects/logging.js';
-import { isDropped } from '../../../../semantic/flow/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
-import { hasType } from '../../../../semantic/types/infer.js';
-import type { CallExpression, Node, Span } from '../../../../support/types.js';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
-import { stringLiteral } from '../../text/edits.js';
-import { channelOf } from '../channel.js';
-import { findClientText, repliesWithBooleans } from '../client.js';
-import type { LuaNote } from '../lua-notes.js';
-import { storesFreshText } from '../plain-operands.js';
-import { suitsSuppliedClient } from '../supplied-client.js';
-import { stringRef, unquotedTextOf, type TokenRef } from '../token-ref.js';
+import { isPaired, type Site } from '../../../../project/description/sites/index.ts';
+import { isOnlyCleanUp } from '../../../../project/description/sites/reliance.ts';
+import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.ts';
+import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.ts';
+import type { Guard } from '../../../../project/description/uses/guard.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { functionOf } from '../../../../semantic/syntax/ast.ts';
+import { isInvocation } from '../../../../semantic/syntax/functions.ts';
+import { isLogCall } from '../../../../semantic/effects/logging.ts';
+import { isDropped } from '../../../../semantic/flow/reply-uses.ts';
+import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.ts';
+import { hasType } from '../../../../semantic/types/infer.ts';
+import type { CallExpression, Node, Span } from '../../../../support/types.ts';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.ts';
+import { stringLiteral } from '../../text/edits.ts';
+import { channelOf } from '../channel.ts';
+import { findClientText, repliesWithBooleans } from '../client.ts';
+import type { LuaNote } from '../lua-notes.ts';
+import { storesFreshText } from '../plain-operands.ts';
+import { suitsSuppliedClient } from '../supplied-client.ts';
+import { stringRef, unquotedTextOf, type TokenRef } from '../token-ref.ts';
 import {
   isReachedIfRefused,
   matchHeldFlagAt,
   matchRefusedCallers,
   type HeldFlag,
   type RefusedCaller,
-} from './held.js';
-import { checkImplementations } from '../../wrapper/implementations.js';
-import { matchCallback, type ScriptInPlace } from './in-place.js';
-import { findArgumentEffect } from '../../../../project/description/sites/only-releases.js';
-import { matchOwnRelease, type OwnRelease } from '../../wrapper/own-release.js';
-import { matchPlacement, onlyGuardsCommand, type CallFacts, type Placement } from './placement.js';
-import { findRepeatedRelease } from './repeated-release.js';
-import { isResultUnread } from './reply.js';
-import { matchSender, type DirectSender } from './sender.js';
-import { matchStepDown } from './step-down.js';
-import { matchWrapperFamily, type WrapperFamily } from '../../wrapper/family.js';
-import { gainsResult, type WrapperCopy } from '../../wrapper/copy.js';
+} from './held.ts';
+import { checkImplementations } from '../../wrapper/implementations.ts';
+import { matchCallback, type ScriptInPlace } from './in-place.ts';
+import { findArgumentEffect } from '../../../../project/description/sites/only-releases.ts';
+import { matchOwnRelease, type OwnRelease } from '../../wrapper/own-release.ts';
+import { matchPlacement, onlyGuardsCommand, type CallFacts, type Placement } from './placement.ts';
+import { findRepeatedRelease } from './repeated-release.ts';
+import { isResultUnread } from './reply.ts';
+import { matchSender, type DirectSender } from './sender.ts';
+import { matchStepDown } from './step-down.ts';
+import { matchWrapperFamily, type WrapperFamily } from '../../wrapper/family.ts';
+import { gainsResult, type WrapperCopy } from '../../wrapper/copy.ts';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */

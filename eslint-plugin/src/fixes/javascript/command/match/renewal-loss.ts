@@ -1,25 +1,25 @@
 /** Decides how the request learns that a renewal, whose reply it has ignored so far, found the lock lost. */
 import { alwaysExits, ancestorsInFunction, ancestorsOf, isLoop } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
+import { functionOf } from '../../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
 import {
   activationOf,
   isErrorHandled,
   isInTryHandler,
   resultsOf,
-} from '../../../../semantic/syntax/functions.js';
-import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { callersOf } from '../../../../semantic/resolution/references.js';
-import { isDropped, widenTest } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, hasNodeOfType, nodesOfType } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { isPublished } from '../../../../workspace/manifests.js';
-import { findBypass } from '../../../../project/description/sites/bypass.js';
-import { familyOf } from '../../../../project/description/sites/callers.js';
-import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { mayRejectUnhandled, mayThrowUnhandled } from '../../../../project/description/errors.js';
-import { isOnTimer, matchWorkFailure, type WorkFailure } from './work-failure.js';
+} from '../../../../semantic/syntax/functions.ts';
+import { WITH_TESTS } from '../../../../semantic/reach.ts';
+import { callersOf } from '../../../../semantic/resolution/references.ts';
+import { isDropped, widenTest } from '../../../../semantic/flow/reply-uses.ts';
+import { fileOf, hasNodeOfType, nodesOfType } from '../../../../semantic/sources.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.ts';
+import { isPublished } from '../../../../workspace/manifests.ts';
+import { findBypass } from '../../../../project/description/sites/bypass.ts';
+import { familyOf } from '../../../../project/description/sites/callers.ts';
+import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.ts';
+import { mayRejectUnhandled, mayThrowUnhandled } from '../../../../project/description/errors.ts';
+import { isOnTimer, matchWorkFailure, type WorkFailure } from './work-failure.ts';
 
 /** The renewal is in a helper, whose one caller tests the outcome. */
 interface FailureInCaller {

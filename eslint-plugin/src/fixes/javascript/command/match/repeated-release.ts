@@ -1,7 +1,7 @@
 /** Finds a release that one request sends twice. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.ts';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.ts';
 import {
   calledOn,
   calleeName,
@@ -9,17 +9,17 @@ import {
   functionsAround,
   isCallOf,
   parentOf,
-} from '../../../../semantic/syntax/ast.js';
-import { asParameter, invocationOf, isInTryHandler } from '../../../../semantic/syntax/functions.js';
-import { referencesTo } from '../../../../semantic/resolution/references.js';
-import { conditionsAround } from '../../../../semantic/flow/reply-uses.js';
-import { statementOf } from '../../../../semantic/syntax/statements.js';
-import { constantTextOf } from '../../../../semantic/strings/evaluate.js';
-import { resolve } from '../../../../semantic/resolution/values.js';
-import { bindingOf } from '../../../../semantic/syntax/variables.js';
-import type { Node } from '../../../../support/types.js';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
-import { testsFlagSetAfter } from './held.js';
+} from '../../../../semantic/syntax/ast.ts';
+import { asParameter, invocationOf, isInTryHandler } from '../../../../semantic/syntax/functions.ts';
+import { referencesTo } from '../../../../semantic/resolution/references.ts';
+import { conditionsAround } from '../../../../semantic/flow/reply-uses.ts';
+import { statementOf } from '../../../../semantic/syntax/statements.ts';
+import { constantTextOf } from '../../../../semantic/strings/evaluate.ts';
+import { resolve } from '../../../../semantic/resolution/values.ts';
+import { bindingOf } from '../../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../../support/types.ts';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.ts';
+import { testsFlagSetAfter } from './held.ts';
 
 /** @throws {Obstacle} if every successful request would log a lost lease */
 export function findRepeatedRelease(site: Site): Caveat[] {

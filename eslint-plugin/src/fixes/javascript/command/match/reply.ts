@@ -1,19 +1,19 @@
 /** Decides where the atomic call goes, so that the code does with its outcome what it did with the reply of the DEL or EXPIRE. */
 import { contains } from 'lockproof-engine/syntax';
-import { onlyReadOf } from '../../../../project/description/uses/check-branches.js';
-import { calleeName, functionOf } from '../../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { chainedCall, isErrorHandled, resultsOf } from '../../../../semantic/syntax/functions.js';
-import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { findCallers } from '../../../../semantic/resolution/references.js';
-import { isDropped, widenTest, type Test } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn, sourceOf } from '../../../../semantic/sources.js';
-import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/syntax/statements.js';
-import { readsOfName } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
-import { isPublished } from '../../../../workspace/manifests.js';
-import { decline } from '../../../plan/draft.js';
-import type { CallFacts } from './placement.js';
+import { onlyReadOf } from '../../../../project/description/uses/check-branches.ts';
+import { calleeName, functionOf } from '../../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { chainedCall, isErrorHandled, resultsOf } from '../../../../semantic/syntax/functions.ts';
+import { WITH_TESTS } from '../../../../semantic/reach.ts';
+import { findCallers } from '../../../../semantic/resolution/references.ts';
+import { isDropped, widenTest, type Test } from '../../../../semantic/flow/reply-uses.ts';
+import { fileOf, nodesIn, sourceOf } from '../../../../semantic/sources.ts';
+import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/syntax/statements.ts';
+import { readsOfName } from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../../support/types.ts';
+import { isPublished } from '../../../../workspace/manifests.ts';
+import { decline } from '../../../plan/draft.ts';
+import type { CallFacts } from './placement.ts';
 
 /** A read of the reply, with the largest expression that only tests it. */
 export interface ReplyRead {

@@ -11,29 +11,29 @@ import {
   asEmptyValue,
   listIdleValues,
   type EmptyValue,
-} from '../../../../project/description/sites/idle-values.js';
-import { withCallers, type Site } from '../../../../project/description/sites/index.js';
+} from '../../../../project/description/sites/idle-values.ts';
+import { withCallers, type Site } from '../../../../project/description/sites/index.ts';
 import {
   isUnderFlag,
   listGuardingStates,
   listLeaderFlags,
-} from '../../../../project/description/sites/leader.js';
-import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { targetOf } from '../../../../semantic/resolution/definitions.js';
-import { resultsOf } from '../../../../semantic/syntax/functions.js';
+} from '../../../../project/description/sites/leader.ts';
+import { isLogStatement } from '../../../../project/description/uses/check-branches.ts';
+import { functionOf } from '../../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { targetOf } from '../../../../semantic/resolution/definitions.ts';
+import { resultsOf } from '../../../../semantic/syntax/functions.ts';
 import {
   conditionsAround,
   isDropped,
   isEquality,
   otherOperand,
-} from '../../../../semantic/flow/reply-uses.js';
-import { nodesIn, textOf } from '../../../../semantic/sources.js';
-import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.js';
-import type { Node } from '../../../../support/types.js';
-import { stringLiteral } from '../../text/edits.js';
-import { namesSameAt } from '../../text/names.js';
+} from '../../../../semantic/flow/reply-uses.ts';
+import { nodesIn, textOf } from '../../../../semantic/sources.ts';
+import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.ts';
+import type { Node } from '../../../../support/types.ts';
+import { stringLiteral } from '../../text/edits.ts';
+import { namesSameAt } from '../../text/names.ts';
 
 export interface StepDown {
   readonly kind: 'stepDown';

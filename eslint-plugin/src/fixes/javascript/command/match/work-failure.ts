@@ -8,13 +8,13 @@ import {
   isLoop,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { functionOf, functionsAround, isCallOf } from '../../../../semantic/syntax/ast.js';
-import { isInTryHandler, resultsOf } from '../../../../semantic/syntax/functions.js';
-import { isLogCall } from '../../../../semantic/effects/logging.js';
-import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { firstCommonStatement, statementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { Node, TSESTree } from '../../../../support/types.js';
-import { listTriesAround, mayThrowUnhandled } from '../../../../project/description/errors.js';
+import { functionOf, functionsAround, isCallOf } from '../../../../semantic/syntax/ast.ts';
+import { isInTryHandler, resultsOf } from '../../../../semantic/syntax/functions.ts';
+import { isLogCall } from '../../../../semantic/effects/logging.ts';
+import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.ts';
+import { firstCommonStatement, statementOf, statementsIn } from '../../../../semantic/syntax/statements.ts';
+import type { Node, TSESTree } from '../../../../support/types.ts';
+import { listTriesAround, mayThrowUnhandled } from '../../../../project/description/errors.ts';
 
 /**
  * `throw` fails at the renewal. `return` leaves there, so that the work's own handler does not write without the lock. `flag` is for

@@ -5,14 +5,14 @@
  *                           redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token)
  */
 import { dialectOf } from 'lockproof-engine/clients';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { KEEP_SCRIPT } from '../../../../project/description/uses/keep-script.js';
-import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { membersOf } from '../../../../semantic/syntax/ast.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { Node } from '../../../../support/types.js';
-import { hasRuntime } from '../../../manifest.js';
-import type { DraftEdit } from '../../../plan/draft.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { KEEP_SCRIPT } from '../../../../project/description/uses/keep-script.ts';
+import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.ts';
+import { membersOf } from '../../../../semantic/syntax/ast.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
+import type { Node } from '../../../../support/types.ts';
+import { hasRuntime } from '../../../manifest.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
 import {
   append,
   editRange,
@@ -21,12 +21,12 @@ import {
   replace,
   stringLiteral,
   writeCall,
-} from '../../text/edits.js';
-import type { Declaration, Names } from '../../text/names.js';
-import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm } from '../channel.js';
-import type { DirectSender, Script } from '../match/sender.js';
-import type { TokenRef } from '../token-ref.js';
-import type { Shape } from '../../../../project/description/shapes.js';
+} from '../../text/edits.ts';
+import type { Declaration, Names } from '../../text/names.ts';
+import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm } from '../channel.ts';
+import type { DirectSender, Script } from '../match/sender.ts';
+import type { TokenRef } from '../token-ref.ts';
+import type { Shape } from '../../../../project/description/shapes.ts';
 
 /** The command to rewrite, and how generated code names its operands there. */
 export interface Target {

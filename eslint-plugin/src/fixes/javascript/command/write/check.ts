@@ -9,15 +9,15 @@ import {
   findNeedlessReturn,
   handlesLoss,
   onlyReadOf,
-} from '../../../../project/description/uses/check-branches.js';
-import type { Guard } from '../../../../project/description/uses/guard.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { widenTest } from '../../../../semantic/flow/reply-uses.js';
-import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { onlyStatementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { Node } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { removeWithComments, removeWithNote } from '../../text/comments.js';
+} from '../../../../project/description/uses/check-branches.ts';
+import type { Guard } from '../../../../project/description/uses/guard.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { widenTest } from '../../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.ts';
+import { onlyStatementOf, statementsIn } from '../../../../semantic/syntax/statements.ts';
+import type { Node } from '../../../../support/types.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { removeWithComments, removeWithNote } from '../../text/comments.ts';
 import {
   append,
   block,
@@ -31,11 +31,11 @@ import {
   replaceRange,
   replaceStatement,
   withParentheses,
-} from '../../text/edits.js';
-import type { Declaration } from '../../text/names.js';
-import type { MergedCheck } from '../match/check.js';
-import type { JoinedCheck } from '../match/kept-check.js';
-import { declareOutcome, writeLossCheck, writeOutcome, writeStatements, type Rewriting } from './reply.js';
+} from '../../text/edits.ts';
+import type { Declaration } from '../../text/names.ts';
+import type { MergedCheck } from '../match/check.ts';
+import type { JoinedCheck } from '../match/kept-check.ts';
+import { declareOutcome, writeLossCheck, writeOutcome, writeStatements, type Rewriting } from './reply.ts';
 
 /** @param removed the statements that the same fix removes, and for which the check need not stay */
 export function mergeCheck(form: MergedCheck, rewriting: Rewriting, removed: readonly Node[]): DraftEdit[] {

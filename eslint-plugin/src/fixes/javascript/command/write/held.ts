@@ -9,10 +9,10 @@
  *       await unlock(key);                     if (isLocked) await unlock(key);
  *     }                                      }
  */
-import type { DraftEdit } from '../../../plan/draft.js';
-import { insertAfter, insertBefore, underCondition } from '../../text/edits.js';
-import type { Declaration, Names } from '../../text/names.js';
-import type { HeldFlag, RefusedCaller } from '../match/held.js';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { insertAfter, insertBefore, underCondition } from '../../text/edits.ts';
+import type { Declaration, Names } from '../../text/names.ts';
+import type { HeldFlag, RefusedCaller } from '../match/held.ts';
 
 export const writeHeldFlag = ({ acquire, region, success, existing }: HeldFlag, names: Names): Declaration =>
   names.share(acquire, () => {

@@ -4,11 +4,11 @@
  *     batch.del(key);              batch.eval(RELEASE_LOCK_SCRIPT, 1, key, token);
  *     redis.del(key, done);        redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token, done);
  */
-import type { DraftEdit } from '../../../plan/draft.js';
-import { block, ifStatement, replaceRange, stringLiteral, writeCall } from '../../text/edits.js';
-import type { ScriptInPlace } from '../match/in-place.js';
-import { listScriptArguments, type Target } from './atomic-call.js';
-import { nameOutcome, writeLossWarning } from './loss.js';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { block, ifStatement, replaceRange, stringLiteral, writeCall } from '../../text/edits.ts';
+import type { ScriptInPlace } from '../match/in-place.ts';
+import { listScriptArguments, type Target } from './atomic-call.ts';
+import { nameOutcome, writeLossWarning } from './loss.ts';
 
 export function writeInPlace(form: ScriptInPlace, target: Target): DraftEdit {
   const { method, script } = form;

@@ -8,14 +8,14 @@
  *                                         }
  *     retry(() => redis.del(key));        retry(() => deleteIfOwner(key, token));
  */
-import { isTypeScript, textOf } from '../../../../semantic/sources.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { block, ifStatement, insertAfter, lines, operandText, writeCall } from '../../text/edits.js';
-import type { Declaration } from '../../text/names.js';
-import type { LocalHelper } from '../match/local-helper.js';
-import { stringRef } from '../token-ref.js';
-import { callScript, writeArgv, type AtomicCall, type Target } from './atomic-call.js';
-import { nameOutcome, writeLossWarning } from './loss.js';
+import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { block, ifStatement, insertAfter, lines, operandText, writeCall } from '../../text/edits.ts';
+import type { Declaration } from '../../text/names.ts';
+import type { LocalHelper } from '../match/local-helper.ts';
+import { stringRef } from '../token-ref.ts';
+import { callScript, writeArgv, type AtomicCall, type Target } from './atomic-call.ts';
+import { nameOutcome, writeLossWarning } from './loss.ts';
 
 export function callLocalHelper(helper: LocalHelper, target: Target): AtomicCall {
   const { name, script, host, client, takesClient, exists } = helper;

@@ -1,14 +1,14 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
 import { outlineScript } from 'lockproof-engine/lua';
 import { isFunction } from 'lockproof-engine/syntax';
-import { findAwaitingStatement } from '../../../../project/description/uses/check-branches.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { calleeName, isOptionalChain } from '../../../../semantic/syntax/ast.js';
-import { chainedCall, resultsOf } from '../../../../semantic/syntax/functions.js';
-import { isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
-import { decline, type DraftEdit } from '../../../plan/draft.js';
+import { findAwaitingStatement } from '../../../../project/description/uses/check-branches.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { calleeName, isOptionalChain } from '../../../../semantic/syntax/ast.ts';
+import { chainedCall, resultsOf } from '../../../../semantic/syntax/functions.ts';
+import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node, TSESTree } from '../../../../support/types.ts';
+import { decline, type DraftEdit } from '../../../plan/draft.ts';
 import {
   block,
   ifStatement,
@@ -19,12 +19,12 @@ import {
   prepend,
   replaceStatement,
   stringLiteral,
-} from '../../text/edits.js';
-import { writeWarning } from '../../text/logger.js';
-import type { Names } from '../../text/names.js';
-import { mayLackPromise } from '../channel.js';
-import type { WorkFailure } from '../match/work-failure.js';
-import { unquotedTextOf, type TokenRef } from '../token-ref.js';
+} from '../../text/edits.ts';
+import { writeWarning } from '../../text/logger.ts';
+import type { Names } from '../../text/names.ts';
+import { mayLackPromise } from '../channel.ts';
+import type { WorkFailure } from '../match/work-failure.ts';
+import { unquotedTextOf, type TokenRef } from '../token-ref.ts';
 
 type UseRole = JavaScriptUse['role'];
 

@@ -1,8 +1,8 @@
 /** Puts together the rewrite of a plain release or renewal: its call, its reaction to a lost lease, and the code around it. */
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { textOf } from '../../../../semantic/sources.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { removeNotesOfRace, requoteValue } from '../../text/comments.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { textOf } from '../../../../semantic/sources.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { removeNotesOfRace, requoteValue } from '../../text/comments.ts';
 import {
   asCode,
   editRange,
@@ -11,17 +11,17 @@ import {
   replace,
   replaceOperand,
   stringLiteral,
-} from '../../text/edits.js';
-import type { PlainCommand } from '../match/plain.js';
-import { unquotedTextOf, type TokenRef } from '../token-ref.js';
-import { callRuntime, callScript, type AtomicCall, type Target } from './atomic-call.js';
-import { joinCheck, mergeCheck, recordLossInGuard } from './check.js';
-import { skipRefusedCallers, writeHeldFlag } from './held.js';
-import { writeInPlace } from './in-place.js';
-import { callLocalHelper } from './local-helper.js';
-import { checkReply, nameOutcome, writeLossWarning, writeWorkFailure } from './loss.js';
-import { writeClaims, writeReply, type Rewriting } from './reply.js';
-import { callOwnerCheckedCopy, callOwnRelease } from './wrapper.js';
+} from '../../text/edits.ts';
+import type { PlainCommand } from '../match/plain.ts';
+import { unquotedTextOf, type TokenRef } from '../token-ref.ts';
+import { callRuntime, callScript, type AtomicCall, type Target } from './atomic-call.ts';
+import { joinCheck, mergeCheck, recordLossInGuard } from './check.ts';
+import { skipRefusedCallers, writeHeldFlag } from './held.ts';
+import { writeInPlace } from './in-place.ts';
+import { callLocalHelper } from './local-helper.ts';
+import { checkReply, nameOutcome, writeLossWarning, writeWorkFailure } from './loss.ts';
+import { writeClaims, writeReply, type Rewriting } from './reply.ts';
+import { callOwnerCheckedCopy, callOwnRelease } from './wrapper.ts';
 
 export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit[] {
   const { names, use, element } = target;

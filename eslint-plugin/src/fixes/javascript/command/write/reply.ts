@@ -5,15 +5,15 @@
  *     return count === 1;                        return released;
  */
 import { contains } from 'lockproof-engine/syntax';
-import { handlesLoss } from '../../../../project/description/uses/check-branches.js';
-import { functionOf, functionsAround } from '../../../../semantic/syntax/ast.js';
-import { listOfItem } from '../../../../semantic/syntax/functions.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { isCondition } from '../../../../semantic/flow/reply-uses.js';
-import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
+import { handlesLoss } from '../../../../project/description/uses/check-branches.ts';
+import { functionOf, functionsAround } from '../../../../semantic/syntax/ast.ts';
+import { listOfItem } from '../../../../semantic/syntax/functions.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { isCondition } from '../../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
+import type { CallExpression, Node } from '../../../../support/types.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
 import {
   asCode,
   block,
@@ -32,13 +32,13 @@ import {
   textBefore,
   underCondition,
   withParentheses,
-} from '../../text/edits.js';
-import type { Names } from '../../text/names.js';
-import type { Claims } from '../match/claims.js';
-import type { PlainCommand } from '../match/plain.js';
-import type { ReplyRead, ReplyUse } from '../match/reply.js';
-import type { AtomicCall } from './atomic-call.js';
-import { findBrokenLink } from './loss.js';
+} from '../../text/edits.ts';
+import type { Names } from '../../text/names.ts';
+import type { Claims } from '../match/claims.ts';
+import type { PlainCommand } from '../match/plain.ts';
+import type { ReplyRead, ReplyUse } from '../match/reply.ts';
+import type { AtomicCall } from './atomic-call.ts';
+import { findBrokenLink } from './loss.ts';
 
 export interface Rewriting {
   readonly names: Names;

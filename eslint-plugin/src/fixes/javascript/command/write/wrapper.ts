@@ -5,15 +5,15 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import type { Signature } from '../../../../semantic/types/contracts.js';
-import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { parametersOf } from '../../../../semantic/syntax/functions.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import { readsOfName, variableNamed } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { tag, type DraftEdit } from '../../../plan/draft.js';
-import { insertParameter } from '../../text/parameters.js';
-import { removeWithComments } from '../../text/comments.js';
+import type { Signature } from '../../../../semantic/types/contracts.ts';
+import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.ts';
+import { parametersOf } from '../../../../semantic/syntax/functions.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
+import { readsOfName, variableNamed } from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.ts';
+import { tag, type DraftEdit } from '../../../plan/draft.ts';
+import { insertParameter } from '../../text/parameters.ts';
+import { removeWithComments } from '../../text/comments.ts';
 import {
   append,
   editRange,
@@ -26,15 +26,15 @@ import {
   replace,
   replaceRange,
   writeCall,
-} from '../../text/edits.js';
-import type { Declaration, Names } from '../../text/names.js';
-import { findPassedList, type ListParameter } from '../../wrapper/one-key.js';
-import type { OwnRelease } from '../../wrapper/own-release.js';
-import { mayBeRemoved, type WrapperDeclaration } from '../../wrapper/declaration.js';
-import type { Relative, WrapperFamily } from '../../wrapper/family.js';
-import { tokenPositionOf, type WrapperCopy } from '../../wrapper/copy.js';
-import { stringRef } from '../token-ref.js';
-import type { AtomicCall, Target } from './atomic-call.js';
+} from '../../text/edits.ts';
+import type { Declaration, Names } from '../../text/names.ts';
+import { findPassedList, type ListParameter } from '../../wrapper/one-key.ts';
+import type { OwnRelease } from '../../wrapper/own-release.ts';
+import { mayBeRemoved, type WrapperDeclaration } from '../../wrapper/declaration.ts';
+import type { Relative, WrapperFamily } from '../../wrapper/family.ts';
+import { tokenPositionOf, type WrapperCopy } from '../../wrapper/copy.ts';
+import { stringRef } from '../token-ref.ts';
+import type { AtomicCall, Target } from './atomic-call.ts';
 
 type InnerWriter = (copy: WrapperCopy, target: Target) => DraftEdit[];
 

@@ -1,26 +1,26 @@
 /** Follows the commands of a lock up to all callers that have to pass a token once the helpers require one. */
-import { mayBeList } from '../../../../project/description/uses/key-operands.js';
-import { listCalls } from '../../../../project/description/sites/callers.js';
+import { mayBeList } from '../../../../project/description/uses/key-operands.ts';
+import { listCalls } from '../../../../project/description/sites/callers.ts';
 import {
   hasPairedCaller,
   isAcquire,
   isPaired,
   listAcquiring,
   type Site,
-} from '../../../../project/description/sites/index.js';
-import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
-import { getsAcquiredKey, keyAt } from '../../../../project/description/sites/same-key.js';
-import { isKeptPerProcess } from '../../../../project/description/sites/shared-state.js';
-import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
-import { rootOf } from '../../../../semantic/syntax/ast.js';
-import { activationOf, asParameter, hasSpreadArgument } from '../../../../semantic/syntax/functions.js';
-import { textOf } from '../../../../semantic/sources.js';
-import { keyPatternOf } from '../../../../semantic/strings/evaluate.js';
-import { closureOf } from '../../../../support/groups.js';
-import { decline, Obstacle } from '../../../plan/draft.js';
-import type { SelectedLock } from '../selection.js';
-import type { TokenSource } from './match.js';
-import { findTokenInput, readsOwnerParameter } from './required.js';
+} from '../../../../project/description/sites/index.ts';
+import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.ts';
+import { getsAcquiredKey, keyAt } from '../../../../project/description/sites/same-key.ts';
+import { isKeptPerProcess } from '../../../../project/description/sites/shared-state.ts';
+import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.ts';
+import { rootOf } from '../../../../semantic/syntax/ast.ts';
+import { activationOf, asParameter, hasSpreadArgument } from '../../../../semantic/syntax/functions.ts';
+import { textOf } from '../../../../semantic/sources.ts';
+import { keyPatternOf } from '../../../../semantic/strings/evaluate.ts';
+import { closureOf } from '../../../../support/groups.ts';
+import { decline, Obstacle } from '../../../plan/draft.ts';
+import type { SelectedLock } from '../selection.ts';
+import type { TokenSource } from './match.ts';
+import { findTokenInput, readsOwnerParameter } from './required.ts';
 
 export const requestOf = (site: Site): Site[] => closureOf([site], ({ partners }) => partners);
 

@@ -2,20 +2,20 @@
  * ESLint edits one file at a time, so it makes a whole move in steps. First the helper gets the code of the whole fix, beside a
  * fallback for the callers that pass no token yet. Then each caller moves, and last the fallback goes. What is left is the whole fix.
  */
-import { usesAt } from '../../../../project/description/sites/index.js';
-import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { findCallers } from '../../../../semantic/resolution/references.js';
-import { fileOf, projectOf } from '../../../../semantic/sources.js';
-import type { Draft } from '../../../plan/draft.js';
-import { hasTextValue } from '../../command/stored-value.js';
-import { releaseOnce } from '../release-once.js';
-import type { SelectedLock } from '../selection.js';
-import { markAsStep } from '../tighten/marker.js';
-import { writePlan } from '../write.js';
-import { planWith } from './index.js';
-import { listSignatureChanges, type Move, type Step } from './match.js';
-import type { Widening } from './widening.js';
-import { isNullable, writeMove } from './write.js';
+import { usesAt } from '../../../../project/description/sites/index.ts';
+import { WITH_TESTS } from '../../../../semantic/reach.ts';
+import { findCallers } from '../../../../semantic/resolution/references.ts';
+import { fileOf, projectOf } from '../../../../semantic/sources.ts';
+import type { Draft } from '../../../plan/draft.ts';
+import { hasTextValue } from '../../command/stored-value.ts';
+import { releaseOnce } from '../release-once.ts';
+import type { SelectedLock } from '../selection.ts';
+import { markAsStep } from '../tighten/marker.ts';
+import { writePlan } from '../write.ts';
+import { planWith } from './index.ts';
+import { listSignatureChanges, type Move, type Step } from './match.ts';
+import type { Widening } from './widening.ts';
+import { isNullable, writeMove } from './write.ts';
 
 /** Each file with helpers may take a run of ESLint, and their callers take one more. */
 const MAX_LAYERS = 2;

@@ -6,18 +6,18 @@
  *     class Primary { unlock(key, token) { … } }
  *     class Backup { unlock(key) { … } }               class Backup { unlock(key, token) { … } }
  */
-import { familyOf, rivalsOf } from '../../../../project/description/sites/callers.js';
-import { chainOf, type Site } from '../../../../project/description/sites/index.js';
-import { hasSpreadArgument, isOptional, parametersOf } from '../../../../semantic/syntax/functions.js';
-import { bindingOf } from '../../../../semantic/syntax/variables.js';
-import { once } from '../../../../support/once.js';
-import type { Variable } from '../../../../support/types.js';
-import { decline } from '../../../plan/draft.js';
-import { takesAnyCount } from '../../../../project/description/premises/dependents.js';
-import type { Declaration } from '../../text/parameters.js';
-import type { ExistingInput } from './inputs.js';
-import type { Move, TokenSource } from './match.js';
-import { takesTokenAt, type Widening } from './widening.js';
+import { familyOf, rivalsOf } from '../../../../project/description/sites/callers.ts';
+import { chainOf, type Site } from '../../../../project/description/sites/index.ts';
+import { hasSpreadArgument, isOptional, parametersOf } from '../../../../semantic/syntax/functions.ts';
+import { bindingOf } from '../../../../semantic/syntax/variables.ts';
+import { once } from '../../../../support/once.ts';
+import type { Variable } from '../../../../support/types.ts';
+import { decline } from '../../../plan/draft.ts';
+import { takesAnyCount } from '../../../../project/description/premises/dependents.ts';
+import type { Declaration } from '../../text/parameters.ts';
+import type { ExistingInput } from './inputs.ts';
+import type { Move, TokenSource } from './match.ts';
+import { takesTokenAt, type Widening } from './widening.ts';
 
 /** The position behind the helper's parameters, if its declarations and another implementation require a token there. */
 export const findIgnoredToken = once(({ helper }: Site): ExistingInput | null => {

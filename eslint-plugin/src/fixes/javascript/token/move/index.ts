@@ -9,36 +9,36 @@ import {
   pairedSitesOf,
   usesAt,
   type Site,
-} from '../../../../project/description/sites/index.js';
-import { inputOf } from '../../../../semantic/syntax/inputs.js';
-import { outcomeAt } from '../../../../semantic/flow/reply-uses.js';
-import { acceptsNull, mayHaveType } from '../../../../semantic/types/infer.js';
-import { distinct } from '../../../../support/groups.js';
-import type { Node } from '../../../../support/types.js';
-import { catchObstacle, caveatAt, decline, Obstacle, type Caveat } from '../../../plan/draft.js';
-import { hasTextValue } from '../../command/stored-value.js';
-import { checkSignatures } from '../signature.js';
-import { isRandomId, isReturned } from '../plan.js';
-import type { SelectedLock } from '../selection.js';
-import { isInFallback, type Tightening } from '../tighten/match.js';
-import { matchReordering } from '../tighten/reorder.js';
-import { keepsCommand } from '../write.js';
-import { climbToStarts, findNestedAcquire, requestOf } from './callers.js';
-import { assertArgumentsStay, matchGivenWidening } from './ignored-token.js';
-import { findInput, findOperand, findTokenRead, type InputFinder } from './inputs.js';
-import { matchMove, type Move, type MovePolicy, type Step, type TokenSource } from './match.js';
+} from '../../../../project/description/sites/index.ts';
+import { inputOf } from '../../../../semantic/syntax/inputs.ts';
+import { outcomeAt } from '../../../../semantic/flow/reply-uses.ts';
+import { acceptsNull, mayHaveType } from '../../../../semantic/types/infer.ts';
+import { distinct } from '../../../../support/groups.ts';
+import type { Node } from '../../../../support/types.ts';
+import { catchObstacle, caveatAt, decline, Obstacle, type Caveat } from '../../../plan/draft.ts';
+import { hasTextValue } from '../../command/stored-value.ts';
+import { checkSignatures } from '../signature.ts';
+import { isRandomId, isReturned } from '../plan.ts';
+import type { SelectedLock } from '../selection.ts';
+import { isInFallback, type Tightening } from '../tighten/match.ts';
+import { matchReordering } from '../tighten/reorder.ts';
+import { keepsCommand } from '../write.ts';
+import { climbToStarts, findNestedAcquire, requestOf } from './callers.ts';
+import { assertArgumentsStay, matchGivenWidening } from './ignored-token.ts';
+import { findInput, findOperand, findTokenRead, type InputFinder } from './inputs.ts';
+import { matchMove, type Move, type MovePolicy, type Step, type TokenSource } from './match.ts';
 import {
   findGivenInput,
   findPassedInput,
   findTokenInput,
   matchRequiredInput,
   matchRequiredWidening,
-} from './required.js';
-import { checkSingleMove, matchSharedOperand } from './single.js';
-import { matchSlot } from './slots.js';
-import { matchStarts, returnsStoredValue, type Needs } from './starts.js';
-import { matchWidening } from './widening.js';
-import { isNullable, listPasses } from './write.js';
+} from './required.ts';
+import { checkSingleMove, matchSharedOperand } from './single.ts';
+import { matchSlot } from './slots.ts';
+import { matchStarts, returnsStoredValue, type Needs } from './starts.ts';
+import { matchWidening } from './widening.ts';
+import { isNullable, listPasses } from './write.ts';
 
 /** How a helper takes a new token: required, as early as its callers need or behind all other parameters, or as an optional input. */
 type Parameter = 'early' | 'last' | 'optional';

@@ -1,20 +1,20 @@
 /** Finds the parameter or option that already carries a helper's value down to its command. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Site } from '../../../../project/description/sites/index.js';
-import { keyAt } from '../../../../project/description/sites/same-key.js';
-import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
-import { argumentFor, inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.js';
+import type { Site } from '../../../../project/description/sites/index.ts';
+import { keyAt } from '../../../../project/description/sites/same-key.ts';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.ts';
+import { argumentFor, inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.ts';
 import {
   findForwardedInput,
   findPreferredRead,
   findTokenBranch,
   listValueReads,
-} from '../../../../semantic/redis/optional-token.js';
-import { isTypeScript } from '../../../../semantic/sources.js';
-import { annotationOf } from '../../../../semantic/types/type-annotations.js';
-import { acceptsString, includesString } from '../../../../semantic/types/infer.js';
-import { bindingOf } from '../../../../semantic/syntax/variables.js';
-import type { Node } from '../../../../support/types.js';
+} from '../../../../semantic/redis/optional-token.ts';
+import { isTypeScript } from '../../../../semantic/sources.ts';
+import { annotationOf } from '../../../../semantic/types/type-annotations.ts';
+import { acceptsString, includesString } from '../../../../semantic/types/infer.ts';
+import { bindingOf } from '../../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../../support/types.ts';
 
 export interface ExistingInput extends Input {
   readonly kind: 'existing';

@@ -3,23 +3,23 @@
  * an input that the helper has, through its closure, or through a new input. A move may cover one request, or all requests of a lock.
  */
 import { contains } from 'lockproof-engine/syntax';
-import type { Site } from '../../../../project/description/sites/index.js';
-import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
-import { argumentFor, type Input } from '../../../../semantic/syntax/inputs.js';
-import { spanOf } from '../../../../semantic/sources.js';
-import { groupBy } from '../../../../support/groups.js';
-import { once } from '../../../../support/once.js';
-import type { FunctionNode, Node, Span } from '../../../../support/types.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
-import type { RefusedCaller } from '../../command/match/held.js';
-import type { TokenDeclaration } from '../declaration.js';
-import { findMarkedInput } from '../tighten/marker.js';
-import type { Tightening } from '../tighten/match.js';
-import type { Reordering } from '../tighten/reorder.js';
-import type { ExistingInput, InputFinder } from './inputs.js';
-import type { SlotChange } from './slots.js';
-import type { ReturnedToken } from './starts.js';
-import { listRetries, type Widening } from './widening.js';
+import type { Site } from '../../../../project/description/sites/index.ts';
+import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.ts';
+import { argumentFor, type Input } from '../../../../semantic/syntax/inputs.ts';
+import { spanOf } from '../../../../semantic/sources.ts';
+import { groupBy } from '../../../../support/groups.ts';
+import { once } from '../../../../support/once.ts';
+import type { FunctionNode, Node, Span } from '../../../../support/types.ts';
+import { decline, type Caveat } from '../../../plan/draft.ts';
+import type { RefusedCaller } from '../../command/match/held.ts';
+import type { TokenDeclaration } from '../declaration.ts';
+import { findMarkedInput } from '../tighten/marker.ts';
+import type { Tightening } from '../tighten/match.ts';
+import type { Reordering } from '../tighten/reorder.ts';
+import type { ExistingInput, InputFinder } from './inputs.ts';
+import type { SlotChange } from './slots.ts';
+import type { ReturnedToken } from './starts.ts';
+import { listRetries, type Widening } from './widening.ts';
 
 /** The code that reads an owner which the acquire stores already. */
 interface StoredOwner {

@@ -1,34 +1,34 @@
 /** Finds the input in which a helper can require its token, when all its callers move at once. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { familyOf } from '../../../../project/description/sites/callers.js';
-import { isAcquire, isPaired, storesValue, type Site } from '../../../../project/description/sites/index.js';
-import { leadsBack } from '../../../../project/description/sites/requests.js';
-import { unwrap } from '../../../../semantic/syntax/ast.js';
+import { familyOf } from '../../../../project/description/sites/callers.ts';
+import { isAcquire, isPaired, storesValue, type Site } from '../../../../project/description/sites/index.ts';
+import { leadsBack } from '../../../../project/description/sites/requests.ts';
+import { unwrap } from '../../../../semantic/syntax/ast.ts';
 import {
   asParameter,
   hasSpreadArgument,
   isOptional,
   parametersOf,
-} from '../../../../semantic/syntax/functions.js';
-import { argumentFor, defaultOf, listProperties } from '../../../../semantic/syntax/inputs.js';
-import { findOptionalToken } from '../../../../semantic/redis/optional-token.js';
-import { isPure } from '../../../../semantic/effects/purity.js';
-import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { callersOf } from '../../../../semantic/resolution/references.js';
-import { testsPresence } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { evaluateString } from '../../../../semantic/strings/evaluate.js';
-import { asConstant, bindingOf, readsOf, variableNamed } from '../../../../semantic/syntax/variables.js';
-import { once } from '../../../../support/once.js';
-import type { FunctionNode, Node } from '../../../../support/types.js';
-import { decline } from '../../../plan/draft.js';
-import { existingRef } from '../../command/token-ref.js';
-import { takesAnyCount } from '../../../../project/description/premises/dependents.js';
-import { listReads, matchTightening, type Tightening } from '../tighten/match.js';
-import { findIgnoredToken } from './ignored-token.js';
-import { findInput, findOperand, type ExistingInput } from './inputs.js';
-import type { Move, TokenSource } from './match.js';
-import type { Widening } from './widening.js';
+} from '../../../../semantic/syntax/functions.ts';
+import { argumentFor, defaultOf, listProperties } from '../../../../semantic/syntax/inputs.ts';
+import { findOptionalToken } from '../../../../semantic/redis/optional-token.ts';
+import { isPure } from '../../../../semantic/effects/purity.ts';
+import { WITH_TESTS } from '../../../../semantic/reach.ts';
+import { callersOf } from '../../../../semantic/resolution/references.ts';
+import { testsPresence } from '../../../../semantic/flow/reply-uses.ts';
+import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.ts';
+import { evaluateString } from '../../../../semantic/strings/evaluate.ts';
+import { asConstant, bindingOf, readsOf, variableNamed } from '../../../../semantic/syntax/variables.ts';
+import { once } from '../../../../support/once.ts';
+import type { FunctionNode, Node } from '../../../../support/types.ts';
+import { decline } from '../../../plan/draft.ts';
+import { existingRef } from '../../command/token-ref.ts';
+import { takesAnyCount } from '../../../../project/description/premises/dependents.ts';
+import { listReads, matchTightening, type Tightening } from '../tighten/match.ts';
+import { findIgnoredToken } from './ignored-token.ts';
+import { findInput, findOperand, type ExistingInput } from './inputs.ts';
+import type { Move, TokenSource } from './match.ts';
+import type { Widening } from './widening.ts';
 
 /** The input that carries a site's value, if it serves no other purpose and every caller can put a token there. */
 export const findTokenInput: (site: Site) => ExistingInput | null = once((site: Site) => {

@@ -5,13 +5,13 @@
  *     function acquire(name, token, ttl = 30) { … }
  *     await acquire(name, 600);                          600 is meant as the TTL
  */
-import { parametersOf } from '../../../../semantic/syntax/functions.js';
-import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
-import { resolve } from '../../../../semantic/resolution/values.js';
-import { nodesIn, textOf } from '../../../../semantic/sources.js';
-import { caveatAt, type Caveat } from '../../../plan/draft.js';
-import { readsClockOrChance } from '../plan.js';
-import type { Step } from './match.js';
+import { parametersOf } from '../../../../semantic/syntax/functions.ts';
+import { hasType, mayHaveType } from '../../../../semantic/types/infer.ts';
+import { resolve } from '../../../../semantic/resolution/values.ts';
+import { nodesIn, textOf } from '../../../../semantic/sources.ts';
+import { caveatAt, type Caveat } from '../../../plan/draft.ts';
+import { readsClockOrChance } from '../plan.ts';
+import type { Step } from './match.ts';
 
 /**
  * Only a call that leaves a parameter out can be shifted. Its argument is the lock's value if it is a string, is made anew, or goes to

@@ -1,39 +1,39 @@
 /** Checks the move of one request, whose helpers go on serving their other callers as before. */
 import { areReadAlike, localSite, readKey, storesArgumentOf } from 'lockproof-engine';
-import { chainOf, isAcquire, type Site } from '../../../../project/description/sites/index.js';
-import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
+import { chainOf, isAcquire, type Site } from '../../../../project/description/sites/index.ts';
+import { leavesLockHeld } from '../../../../project/description/sites/requests.ts';
 import {
   getsAcquiredKey,
   isKeyOfBatch,
   isLoopItem,
   keyAt,
-} from '../../../../project/description/sites/same-key.js';
-import { serialisedOperandOf } from '../../../../project/description/uses/generic-wrappers.js';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
-import { activationOf } from '../../../../semantic/syntax/functions.js';
-import { inputOf } from '../../../../semantic/syntax/inputs.js';
-import { fallbackOf, findPreferredRead, findTokenBranch } from '../../../../semantic/redis/optional-token.js';
-import { isEquality, otherOperand } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn } from '../../../../semantic/sources.js';
-import { statementOf } from '../../../../semantic/syntax/statements.js';
-import { keyPatternOf } from '../../../../semantic/strings/evaluate.js';
-import { logCallAround } from '../../../../semantic/flow/trace.js';
-import { mayHaveType } from '../../../../semantic/types/infer.js';
-import { resolve } from '../../../../semantic/resolution/values.js';
-import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
-import { distinct } from '../../../../support/groups.js';
-import type { FunctionNode, Node } from '../../../../support/types.js';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
-import { matchRefusedCallers } from '../../command/match/held.js';
-import { findRepeatedRelease } from '../../command/match/repeated-release.js';
-import { assertTakesToken, isRecord } from '../../command/stored-value.js';
-import type { LockChange } from '../../tests/change.js';
-import type { SelectedRequest } from '../requests.js';
-import { keepsCommand } from '../write.js';
-import { findOperand, type InputFinder } from './inputs.js';
-import type { Move, Step, TokenSource } from './match.js';
-import { assertTokenArrives } from './widening.js';
+} from '../../../../project/description/sites/same-key.ts';
+import { serialisedOperandOf } from '../../../../project/description/uses/generic-wrappers.ts';
+import { functionOf } from '../../../../semantic/syntax/ast.ts';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.ts';
+import { activationOf } from '../../../../semantic/syntax/functions.ts';
+import { inputOf } from '../../../../semantic/syntax/inputs.ts';
+import { fallbackOf, findPreferredRead, findTokenBranch } from '../../../../semantic/redis/optional-token.ts';
+import { isEquality, otherOperand } from '../../../../semantic/flow/reply-uses.ts';
+import { fileOf, nodesIn } from '../../../../semantic/sources.ts';
+import { statementOf } from '../../../../semantic/syntax/statements.ts';
+import { keyPatternOf } from '../../../../semantic/strings/evaluate.ts';
+import { logCallAround } from '../../../../semantic/flow/trace.ts';
+import { mayHaveType } from '../../../../semantic/types/infer.ts';
+import { resolve } from '../../../../semantic/resolution/values.ts';
+import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.ts';
+import { distinct } from '../../../../support/groups.ts';
+import type { FunctionNode, Node } from '../../../../support/types.ts';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.ts';
+import { matchRefusedCallers } from '../../command/match/held.ts';
+import { findRepeatedRelease } from '../../command/match/repeated-release.ts';
+import { assertTakesToken, isRecord } from '../../command/stored-value.ts';
+import type { LockChange } from '../../tests/change.ts';
+import type { SelectedRequest } from '../requests.ts';
+import { keepsCommand } from '../write.ts';
+import { findOperand, type InputFinder } from './inputs.ts';
+import type { Move, Step, TokenSource } from './match.ts';
+import { assertTokenArrives } from './widening.ts';
 
 /** Adds the doubts about the request. @param helpers the functions that its token goes through */
 export function checkSingleMove(

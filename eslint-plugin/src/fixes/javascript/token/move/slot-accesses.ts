@@ -1,8 +1,8 @@
 /** A slot is a field, a map or an outer variable that keeps a token between an acquire and its release. This finds the code that uses one. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { qualifiedNameOf } from '../../../../semantic/effects/built-ins.js';
-import { isPure } from '../../../../semantic/effects/purity.js';
-import { isCondition } from '../../../../semantic/flow/reply-uses.js';
+import { qualifiedNameOf } from '../../../../semantic/effects/built-ins.ts';
+import { isPure } from '../../../../semantic/effects/purity.ts';
+import { isCondition } from '../../../../semantic/flow/reply-uses.ts';
 import {
   calledOn,
   calleeName,
@@ -11,19 +11,19 @@ import {
   isWriteTarget,
   unwrap,
   wrapped,
-} from '../../../../semantic/syntax/ast.js';
-import { activationOf, chainedCall, isInvocation } from '../../../../semantic/syntax/functions.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import { bindingOf, declaratorOf } from '../../../../semantic/syntax/variables.js';
-import type { Node } from '../../../../support/types.js';
+} from '../../../../semantic/syntax/ast.ts';
+import { activationOf, chainedCall, isInvocation } from '../../../../semantic/syntax/functions.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
+import { bindingOf, declaratorOf } from '../../../../semantic/syntax/variables.ts';
+import type { Node } from '../../../../support/types.ts';
 import {
   isKeptToClass,
   isPrivate,
   usesOfMember,
   withBareConstructor,
-} from '../../../../project/description/private-members.js';
-import { nodesOfType, sourceOf } from '../../../../semantic/sources.js';
-import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
+} from '../../../../project/description/private-members.ts';
+import { nodesOfType, sourceOf } from '../../../../semantic/sources.ts';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.ts';
 
 export interface Slot {
   /** Empty for a field that only assignments make; null if other files may use the slot. */

@@ -10,36 +10,36 @@
  *       const token = this.tokens.get(key);
  */
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { isSharedState } from '../../../../project/description/sites/shared-state.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { isPure } from '../../../../semantic/effects/purity.js';
-import { holderOf, isEquality, outcomeAt, testsPresence } from '../../../../semantic/flow/reply-uses.js';
-import { logCallAround } from '../../../../semantic/flow/trace.js';
-import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
-import { soleValueOf } from '../../../../semantic/resolution/values.js';
-import { nodesIn, textOf } from '../../../../semantic/sources.js';
-import { functionOf, unwrap, wrapped } from '../../../../semantic/syntax/ast.js';
-import { resultsOf } from '../../../../semantic/syntax/functions.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
+import { isSharedState } from '../../../../project/description/sites/shared-state.ts';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { isPure } from '../../../../semantic/effects/purity.ts';
+import { holderOf, isEquality, outcomeAt, testsPresence } from '../../../../semantic/flow/reply-uses.ts';
+import { logCallAround } from '../../../../semantic/flow/trace.ts';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.ts';
+import { soleValueOf } from '../../../../semantic/resolution/values.ts';
+import { nodesIn, textOf } from '../../../../semantic/sources.ts';
+import { functionOf, unwrap, wrapped } from '../../../../semantic/syntax/ast.ts';
+import { resultsOf } from '../../../../semantic/syntax/functions.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
 import {
   asConstant,
   bindingOf,
   readsOf,
   readsOfName,
   variableNamesIn,
-} from '../../../../semantic/syntax/variables.js';
-import { hasType } from '../../../../semantic/types/infer.js';
-import type { Node } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { isRecord } from '../../command/stored-value.js';
-import { removeWithComments } from '../../text/comments.js';
-import { removeAfter, replace } from '../../text/edits.js';
-import { replaceByPart } from '../tighten/write.js';
-import { makesRandomId, type TokenPlan } from '../plan.js';
-import type { Step } from './match.js';
-import { asRead, asWrite, describeSlot, findStore, mayBeSharedTable, type Slot } from './slot-accesses.js';
-import { declaresOne } from '../../../../project/description/uses/check-branches.js';
-import { overlaps } from '../../../../support/spans.js';
+} from '../../../../semantic/syntax/variables.ts';
+import { hasType } from '../../../../semantic/types/infer.ts';
+import type { Node } from '../../../../support/types.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { isRecord } from '../../command/stored-value.ts';
+import { removeWithComments } from '../../text/comments.ts';
+import { removeAfter, replace } from '../../text/edits.ts';
+import { replaceByPart } from '../tighten/write.ts';
+import { makesRandomId, type TokenPlan } from '../plan.ts';
+import type { Step } from './match.ts';
+import { asRead, asWrite, describeSlot, findStore, mayBeSharedTable, type Slot } from './slot-accesses.ts';
+import { declaresOne } from '../../../../project/description/uses/check-branches.ts';
+import { overlaps } from '../../../../support/spans.ts';
 
 /** The old token in the function of one command. The new token takes its place. */
 interface OldToken {

@@ -6,21 +6,21 @@
  *                                                  if (token) await unlock(id, token);
  */
 import { contains } from 'lockproof-engine/syntax';
-import { isAcquire, type Site } from '../../../../project/description/sites/index.js';
-import { getsAcquiredKey } from '../../../../project/description/sites/same-key.js';
-import { functionOf, functionsAround } from '../../../../semantic/syntax/ast.js';
-import { replyNode } from '../../../../semantic/redis/commands.js';
-import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
-import { resultsOf } from '../../../../semantic/syntax/functions.js';
-import { holderOf, outcomeAt, testsOf, widenTest } from '../../../../semantic/flow/reply-uses.js';
-import { statementStartingWith } from '../../../../semantic/syntax/statements.js';
-import { bindingOf } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, Node, Variable } from '../../../../support/types.js';
-import { decline } from '../../../plan/draft.js';
-import { matchDeclaration, tokenNamesAt } from '../declaration.js';
-import type { ResultBinding } from '../result-binding.js';
-import type { InputFinder } from './inputs.js';
-import type { TokenSource } from './match.js';
+import { isAcquire, type Site } from '../../../../project/description/sites/index.ts';
+import { getsAcquiredKey } from '../../../../project/description/sites/same-key.ts';
+import { functionOf, functionsAround } from '../../../../semantic/syntax/ast.ts';
+import { replyNode } from '../../../../semantic/redis/commands.ts';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.ts';
+import { resultsOf } from '../../../../semantic/syntax/functions.ts';
+import { holderOf, outcomeAt, testsOf, widenTest } from '../../../../semantic/flow/reply-uses.ts';
+import { statementStartingWith } from '../../../../semantic/syntax/statements.ts';
+import { bindingOf } from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node, Variable } from '../../../../support/types.ts';
+import { decline } from '../../../plan/draft.ts';
+import { matchDeclaration, tokenNamesAt } from '../declaration.ts';
+import type { ResultBinding } from '../result-binding.ts';
+import type { InputFinder } from './inputs.ts';
+import type { TokenSource } from './match.ts';
 
 /** The variable in which a caller keeps the helper's result. */
 export interface TokenBinding extends ResultBinding {

@@ -8,11 +8,11 @@
  *                                  }
  */
 import { ancestorsOf } from 'lockproof-engine/syntax';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import type { Node, Range, TSESTree } from '../../../../support/types.js';
-import { tag, tagsOf, type DraftEdit, type TaggedEdit } from '../../../plan/draft.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
+import { functionOf } from '../../../../semantic/syntax/ast.ts';
+import { statementsIn } from '../../../../semantic/syntax/statements.ts';
+import type { Node, Range, TSESTree } from '../../../../support/types.ts';
+import { tag, tagsOf, type DraftEdit, type TaggedEdit } from '../../../plan/draft.ts';
 import {
   asCode,
   block,
@@ -22,9 +22,9 @@ import {
   replace,
   replaceRange,
   replaceStatement,
-} from '../../text/edits.js';
-import { isWithin } from '../../../plan/apply.js';
-import { namesDeclaredBy } from '../../ordering/work.js';
+} from '../../text/edits.ts';
+import { isWithin } from '../../../plan/apply.ts';
+import { namesDeclaredBy } from '../../ordering/work.ts';
 
 /** @param edits those that would rewrite the command for every caller */
 export function branchOnToken(use: JavaScriptUse, edits: readonly TaggedEdit[], token: string): TaggedEdit[] {

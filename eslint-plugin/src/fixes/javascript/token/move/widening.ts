@@ -1,11 +1,11 @@
 /** Finds where a helper can take a token without any effect on the callers that pass none. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { familyOf, rivalsOf, type Search } from '../../../../project/description/sites/callers.js';
-import { isAcquire, withCallers, type Site } from '../../../../project/description/sites/index.js';
-import { helperAround, isRecursive } from '../../../../project/description/sites/requests.js';
-import { calledOn, calleeName, isCallOf, unwrap } from '../../../../semantic/syntax/ast.js';
-import { listSignatures, ownerOf, type Signature } from '../../../../semantic/types/contracts.js';
-import { valuesOf } from '../../../../semantic/resolution/definitions.js';
+import { familyOf, rivalsOf, type Search } from '../../../../project/description/sites/callers.ts';
+import { isAcquire, withCallers, type Site } from '../../../../project/description/sites/index.ts';
+import { helperAround, isRecursive } from '../../../../project/description/sites/requests.ts';
+import { calledOn, calleeName, isCallOf, unwrap } from '../../../../semantic/syntax/ast.ts';
+import { listSignatures, ownerOf, type Signature } from '../../../../semantic/types/contracts.ts';
+import { valuesOf } from '../../../../semantic/resolution/definitions.ts';
 import {
   chainedCall,
   hasSpreadArgument,
@@ -14,23 +14,23 @@ import {
   parametersOf,
   patternOf,
   type Invocation,
-} from '../../../../semantic/syntax/functions.js';
-import { argumentFor, isSameInput, listProperties, type Input } from '../../../../semantic/syntax/inputs.js';
-import { findForwardedInput } from '../../../../semantic/redis/optional-token.js';
-import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { callersOf, findCallers, type Callers } from '../../../../semantic/resolution/references.js';
-import { testsPresence } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, projectOf, textOf } from '../../../../semantic/sources.js';
-import { listMixedOverrides, targetsOf } from '../../../../semantic/resolution/targets.js';
-import { annotationOf, namedType } from '../../../../semantic/types/type-annotations.js';
-import { acceptsString } from '../../../../semantic/types/infer.js';
-import { bindingOf, variableNamed } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
-import { mayShiftParameters } from '../signature.js';
-import { findOtherDeclaration, takesAnyCount } from '../../../../project/description/premises/dependents.js';
-import { findOwnShape, type Shape } from '../../../../project/description/shapes.js';
-import { TOKEN_NAMES } from '../declaration.js';
+} from '../../../../semantic/syntax/functions.ts';
+import { argumentFor, isSameInput, listProperties, type Input } from '../../../../semantic/syntax/inputs.ts';
+import { findForwardedInput } from '../../../../semantic/redis/optional-token.ts';
+import { WITH_TESTS } from '../../../../semantic/reach.ts';
+import { callersOf, findCallers, type Callers } from '../../../../semantic/resolution/references.ts';
+import { testsPresence } from '../../../../semantic/flow/reply-uses.ts';
+import { fileOf, isTypeScript, nodesIn, projectOf, textOf } from '../../../../semantic/sources.ts';
+import { listMixedOverrides, targetsOf } from '../../../../semantic/resolution/targets.ts';
+import { annotationOf, namedType } from '../../../../semantic/types/type-annotations.ts';
+import { acceptsString } from '../../../../semantic/types/infer.ts';
+import { bindingOf, variableNamed } from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.ts';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.ts';
+import { mayShiftParameters } from '../signature.ts';
+import { findOtherDeclaration, takesAnyCount } from '../../../../project/description/premises/dependents.ts';
+import { findOwnShape, type Shape } from '../../../../project/description/shapes.ts';
+import { TOKEN_NAMES } from '../declaration.ts';
 
 export interface Widening extends Input {
   readonly kind: 'widening';

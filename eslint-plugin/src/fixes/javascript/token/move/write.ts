@@ -8,23 +8,23 @@
  *     if (await lock(key)) await unlock(key);       if (await lock(key, token)) await unlock(key, token);
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import { calledOn, membersOf, stringValue } from '../../../../semantic/syntax/ast.js';
-import { parametersOf } from '../../../../semantic/syntax/functions.js';
-import { inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.js';
-import { findPreferredRead } from '../../../../semantic/redis/optional-token.js';
-import { isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { once } from '../../../../support/once.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
-import { tag, type DraftEdit } from '../../../plan/draft.js';
-import { existingRef, stringRef, type TokenRef } from '../../command/token-ref.js';
-import { skipRefusedCallers } from '../../command/write/held.js';
-import type { Shape } from '../../../../project/description/shapes.js';
+import { calledOn, membersOf, stringValue } from '../../../../semantic/syntax/ast.ts';
+import { parametersOf } from '../../../../semantic/syntax/functions.ts';
+import { inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.ts';
+import { findPreferredRead } from '../../../../semantic/redis/optional-token.ts';
+import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
+import { once } from '../../../../support/once.ts';
+import type { CallExpression, Node } from '../../../../support/types.ts';
+import { tag, type DraftEdit } from '../../../plan/draft.ts';
+import { existingRef, stringRef, type TokenRef } from '../../command/token-ref.ts';
+import { skipRefusedCallers } from '../../command/write/held.ts';
+import type { Shape } from '../../../../project/description/shapes.ts';
 import {
   allowRequiredAt,
   documentParameter,
   insertParameter,
   type Declaration,
-} from '../../text/parameters.js';
+} from '../../text/parameters.ts';
 import {
   append,
   insertAfter,
@@ -33,18 +33,18 @@ import {
   operandText,
   replace,
   replaceOperand,
-} from '../../text/edits.js';
-import { tokenNamesAt, writeDeclaration } from '../declaration.js';
-import { TokenPlan } from '../plan.js';
-import { bindResult } from '../result-binding.js';
-import { addMarker } from '../tighten/marker.js';
-import { writeReordering } from '../tighten/reorder.js';
-import { writeTightening } from '../tighten/write.js';
-import type { Move, Step, TokenSource } from './match.js';
-import { listShiftedArguments } from './shifted-arguments.js';
-import { findFreedName, writeSlotChange } from './slots.js';
-import type { TokenBinding } from './starts.js';
-import { OPTION, type Widening } from './widening.js';
+} from '../../text/edits.ts';
+import { tokenNamesAt, writeDeclaration } from '../declaration.ts';
+import { TokenPlan } from '../plan.ts';
+import { bindResult } from '../result-binding.ts';
+import { addMarker } from '../tighten/marker.ts';
+import { writeReordering } from '../tighten/reorder.ts';
+import { writeTightening } from '../tighten/write.ts';
+import type { Move, Step, TokenSource } from './match.ts';
+import { listShiftedArguments } from './shifted-arguments.ts';
+import { findFreedName, writeSlotChange } from './slots.ts';
+import type { TokenBinding } from './starts.ts';
+import { OPTION, type Widening } from './widening.ts';
 
 /**
  * Returns a plan with the edits, and with the token of each command that has yet to be rewritten.

@@ -1,27 +1,27 @@
 /** The last step of a helper's fix: once every caller passes a token, the helper's fallback is dead code, and goes. */
 import { ancestorsOf, isFunction } from 'lockproof-engine/syntax';
-import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
-import { RouteRecord } from '../../../../project/description/sites/record.js';
-import type { OpenFile } from '../../../../project/interfaces.js';
-import { unwrap } from '../../../../semantic/syntax/ast.js';
-import { isOptional, parametersOf } from '../../../../semantic/syntax/functions.js';
-import { argumentFor, inputOf, type Input } from '../../../../semantic/syntax/inputs.js';
-import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { isPresenceAt } from '../../../../semantic/flow/reply-uses.js';
-import { isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.js';
-import { resolve } from '../../../../semantic/resolution/values.js';
-import { bindingOf, isReassigned } from '../../../../semantic/syntax/variables.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
-import { caveatAt, tag, type Draft } from '../../../plan/draft.js';
-import type { FixRequest } from '../../../request.js';
-import { findUnseenCaller } from '../signature.js';
-import { findOtherDeclaration } from '../../../../project/description/premises/dependents.js';
-import { onlyHandlesStub } from '../../../../project/description/tests/stubs.js';
-import { isNeverEmpty } from '../plan.js';
-import { findMarkedInput, listMarkedInputs } from './marker.js';
-import { isInFallback, matchTightening, type Tightening } from './match.js';
-import { matchReordering, writeReordering } from './reorder.js';
-import { writeTightening } from './write.js';
+import { listCalls, type Search } from '../../../../project/description/sites/callers.ts';
+import { RouteRecord } from '../../../../project/description/sites/record.ts';
+import type { OpenFile } from '../../../../project/interfaces.ts';
+import { unwrap } from '../../../../semantic/syntax/ast.ts';
+import { isOptional, parametersOf } from '../../../../semantic/syntax/functions.ts';
+import { argumentFor, inputOf, type Input } from '../../../../semantic/syntax/inputs.ts';
+import { WITH_TESTS } from '../../../../semantic/reach.ts';
+import { isPresenceAt } from '../../../../semantic/flow/reply-uses.ts';
+import { isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.ts';
+import { resolve } from '../../../../semantic/resolution/values.ts';
+import { bindingOf, isReassigned } from '../../../../semantic/syntax/variables.ts';
+import type { CallExpression, Node } from '../../../../support/types.ts';
+import { caveatAt, tag, type Draft } from '../../../plan/draft.ts';
+import type { FixRequest } from '../../../request.ts';
+import { findUnseenCaller } from '../signature.ts';
+import { findOtherDeclaration } from '../../../../project/description/premises/dependents.ts';
+import { onlyHandlesStub } from '../../../../project/description/tests/stubs.ts';
+import { isNeverEmpty } from '../plan.ts';
+import { findMarkedInput, listMarkedInputs } from './marker.ts';
+import { isInFallback, matchTightening, type Tightening } from './match.ts';
+import { matchReordering, writeReordering } from './reorder.ts';
+import { writeTightening } from './write.ts';
 
 /** The fixes for a report on the parameter of a marked helper. The better one also moves the token; the other edits no call. */
 export function tightenToken({ file, node: { parent } }: FixRequest): Draft[] {

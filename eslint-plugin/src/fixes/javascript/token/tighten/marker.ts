@@ -6,15 +6,15 @@
  *     async function unlock(key, token) { … }
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { directivesIn } from '../../../../frontends/parse/observed.js';
-import { functionsAround } from '../../../../semantic/syntax/ast.js';
-import { inputOf, type Input } from '../../../../semantic/syntax/inputs.js';
-import { commandsIn, nodesIn, sourceOf } from '../../../../semantic/sources.js';
-import { servesData } from '../../../../semantic/strings/passed-keys.js';
-import type { FunctionNode, Node, Program, TSESTree } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { declarationOf, dropComments } from '../../text/comments.js';
-import { insertBefore, removeLines } from '../../text/edits.js';
+import { directivesIn } from '../../../../frontends/parse/observed.ts';
+import { functionsAround } from '../../../../semantic/syntax/ast.ts';
+import { inputOf, type Input } from '../../../../semantic/syntax/inputs.ts';
+import { commandsIn, nodesIn, sourceOf } from '../../../../semantic/sources.ts';
+import { servesData } from '../../../../semantic/strings/passed-keys.ts';
+import type { FunctionNode, Node, Program, TSESTree } from '../../../../support/types.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { declarationOf, dropComments } from '../../text/comments.ts';
+import { insertBefore, removeLines } from '../../text/edits.ts';
 
 const MARKER = /^\s*lockproof:\s*optional\s+([\w$]+)/;
 const REMARK = '(until every caller passes one)';

@@ -1,17 +1,17 @@
 /** Finds the code with which a helper does without a token: a default, the right side of `??`, and the branch with a blind command. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { familyOf } from '../../../../project/description/sites/callers.js';
-import { findCheckAround, type TokenCheck } from '../../../../project/description/uses/token-check.js';
-import { membersOf } from '../../../../semantic/syntax/ast.js';
-import type { Signature } from '../../../../semantic/types/contracts.js';
-import { parametersOf, patternOf } from '../../../../semantic/syntax/functions.js';
-import { defaultOf, inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.js';
-import { findTokenBranch } from '../../../../semantic/redis/optional-token.js';
-import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
-import type { Node, TSESTree } from '../../../../support/types.js';
-import { findOwnShape } from '../../../../project/description/shapes.js';
-import { annotatedTypeOf } from '../../text/parameters.js';
+import { familyOf } from '../../../../project/description/sites/callers.ts';
+import { findCheckAround, type TokenCheck } from '../../../../project/description/uses/token-check.ts';
+import { membersOf } from '../../../../semantic/syntax/ast.ts';
+import type { Signature } from '../../../../semantic/types/contracts.ts';
+import { parametersOf, patternOf } from '../../../../semantic/syntax/functions.ts';
+import { defaultOf, inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.ts';
+import { findTokenBranch } from '../../../../semantic/redis/optional-token.ts';
+import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.ts';
+import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.ts';
+import type { Node, TSESTree } from '../../../../support/types.ts';
+import { findOwnShape } from '../../../../project/description/shapes.ts';
+import { annotatedTypeOf } from '../../text/parameters.ts';
 
 export interface Tightening extends Input {
   /** The name of the parameter or option. */

@@ -5,18 +5,18 @@
  *     await lock(key, undefined, token);                     await lock(key, token);
  */
 import { functionName } from 'lockproof-engine/syntax';
-import { expectedArguments } from '../../../../project/description/tests/stubs.js';
-import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
-import { isOptional, parametersOf, patternOf } from '../../../../semantic/syntax/functions.js';
-import { isTypeScript, textOf } from '../../../../semantic/sources.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { ANY_TOKEN, listSignatureUses } from '../../tests/assertions.js';
-import { listTestsNaming, mayShiftParameters } from '../signature.js';
-import { insertParameter, moveParameterTag } from '../../text/parameters.js';
-import { insertArgument, replaceRange, withParentheses } from '../../text/edits.js';
-import { isInFallback, type Tightening } from './match.js';
-import { removeFallbacks } from './write.js';
+import { expectedArguments } from '../../../../project/description/tests/stubs.ts';
+import { listCalls, type Search } from '../../../../project/description/sites/callers.ts';
+import { isOptional, parametersOf, patternOf } from '../../../../semantic/syntax/functions.ts';
+import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
+import type { CallExpression, Node } from '../../../../support/types.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { ANY_TOKEN, listSignatureUses } from '../../tests/assertions.ts';
+import { listTestsNaming, mayShiftParameters } from '../signature.ts';
+import { insertParameter, moveParameterTag } from '../../text/parameters.ts';
+import { insertArgument, replaceRange, withParentheses } from '../../text/edits.ts';
+import { isInFallback, type Tightening } from './match.ts';
+import { removeFallbacks } from './write.ts';
 
 export interface Reordering extends Tightening {
   /** The token's new index. */

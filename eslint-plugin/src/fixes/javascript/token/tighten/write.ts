@@ -6,16 +6,16 @@
  *       else await releaseLease(redis, key, token);               }
  *     }
  */
-import type { TokenCheck } from '../../../../project/description/uses/token-check.js';
-import { parametersOf } from '../../../../semantic/syntax/functions.js';
-import { sourceOf, textOf } from '../../../../semantic/sources.js';
-import type { Node } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { removeDefault, removeQuestionMark, requireParameter } from '../../text/parameters.js';
-import { documentAsRequired, dropComments, removeDocumentedDefault } from '../../text/comments.js';
-import { removeStatement, replace, replaceRange, unindentRange } from '../../text/edits.js';
-import { removeMarker } from './marker.js';
-import type { Tightening } from './match.js';
+import type { TokenCheck } from '../../../../project/description/uses/token-check.ts';
+import { parametersOf } from '../../../../semantic/syntax/functions.ts';
+import { sourceOf, textOf } from '../../../../semantic/sources.ts';
+import type { Node } from '../../../../support/types.ts';
+import type { DraftEdit } from '../../../plan/draft.ts';
+import { removeDefault, removeQuestionMark, requireParameter } from '../../text/parameters.ts';
+import { documentAsRequired, dropComments, removeDocumentedDefault } from '../../text/comments.ts';
+import { removeStatement, replace, replaceRange, unindentRange } from '../../text/edits.ts';
+import { removeMarker } from './marker.ts';
+import type { Tightening } from './match.ts';
 
 export const writeTightening = (tightening: Tightening): DraftEdit[] => [
   ...requireInput(tightening),
