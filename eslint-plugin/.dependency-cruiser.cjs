@@ -1,6 +1,5 @@
 /** The layers of `src/`, top first. A folder imports only those below it, types included. */
 const LAYERS = [
-  'deprecated',
   'eslint',
   'api',
   'languages',

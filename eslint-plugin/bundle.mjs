@@ -32,15 +32,12 @@ await build({
   ...options,
   entryPoints: {
     plugin: 'dist/index.js',
-    gate: 'dist/deprecated/gate.js',
+    gate: 'dist/workspace/prefilter.js',
     project: 'dist/api/index.js',
     text: 'dist/support/text.js',
-    map: 'dist/deprecated/map.js',
     go: 'dist/languages/go/ready.js',
     java: 'dist/languages/java/ready.js',
     python: 'dist/languages/python/ready.js',
-    'over-files': 'dist/deprecated/over-files/index.js',
-    'over-files-worker': 'dist/deprecated/over-files/worker.js',
   },
 });
 

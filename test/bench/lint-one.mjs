@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
-import { textMatters } from 'eslint-plugin-lockproof/gate';
+import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import { median } from '../../scripts/median.mjs';
 import { sources } from '../../scripts/npm-package.mjs';
 
@@ -46,7 +46,7 @@ for (const path of folders.flatMap((folder) => [...sources(folder)])) {
   totals.rulesMs += rulesMs;
   totals.files += 1;
   totals.lines += text.split('\n').length;
-  if (textMatters(text)) continue;
+  if (mayContainLock(text)) continue;
   closedUs.push(rulesMs * 1000);
 }
 console.log(JSON.stringify({ ...totals, closedFiles: closedUs.length, closedUs: median(closedUs) }));

@@ -1,13 +1,14 @@
 // What files with locks cost once everything is warm: rule time of `recommended`, each file several times in a row, the least of them.
 // `node locks.mjs [FOLDER...]`; without folders, the packages whose reports are judged.
 import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
-import { textMatters } from 'eslint-plugin-lockproof/gate';
+import { mayContainLock } from 'eslint-plugin-lockproof/gate';
+import { createProject } from 'eslint-plugin-lockproof/project';
 import { sources, unpackedAll } from '../../scripts/npm-package.mjs';
 
 const TIMES = 4;
@@ -23,19 +24,13 @@ const config = [
   },
 ];
 
-/** The time of all rules on a file, and whether there is a lock in it. */
+/** The time of all rules on a file. */
 function lint({ path, text }) {
   const linter = new Linter({ configType: 'flat', cwd: '/' });
   const options = { filename: path, stats: true, fix: false, allowInlineConfig: false };
-  const { messages } = linter.verifyAndFix(text, config, options);
+  linter.verifyAndFix(text, config, options);
   const [{ rules = {} }] = linter.getTimes().passes;
-  const ms = Object.values(rules).reduce((sum, { total }) => sum + total, 0);
-  return {
-    ms,
-    hasLock: Boolean(
-      lockproof.locksIn(linter.getSourceCode(), messages)?.groups.some(({ isLock }) => isLock),
-    ),
-  };
+  return Object.values(rules).reduce((sum, { total }) => sum + total, 0);
 }
 
 async function folders() {
@@ -47,12 +42,14 @@ async function folders() {
 const files = (await folders())
   .flatMap((folder) => sources(folder))
   .map((path) => ({ path, text: readFileSync(path, 'utf8') }))
-  .filter(({ text }) => textMatters(text));
+  .filter(({ text }) => mayContainLock(text));
 
-const rows = files.flatMap((file) => {
-  const rounds = Array.from({ length: TIMES }, () => lint(file));
-  return rounds[0].hasLock ? [{ path: file.path, ms: Math.min(...rounds.map(({ ms }) => ms)) }] : [];
-});
+const rows = [];
+for (const file of files) {
+  const { locks } = await createProject({ root: dirname(file.path) }).summarize(file.path);
+  if (locks.length > 0)
+    rows.push({ path: file.path, ms: Math.min(...Array.from({ length: TIMES }, () => lint(file))) });
+}
 rows.sort((a, b) => a.ms - b.ms);
 const at = (part) => rows[Math.min(rows.length - 1, Math.floor(rows.length * part))].ms;
 

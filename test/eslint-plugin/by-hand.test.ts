@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { lint, root } from './lint.ts';
-import { plugin } from './plugin.ts';
 import { locked } from './rules/snippets.ts';
 
 const IOREDIS =
@@ -80,26 +79,23 @@ async function byHand(code: string, rule: string, language: 'en' | 'zh-CN') {
   const { messages } = await lint(code, join(root, 'order.ts'), { config: 'strict', settings: { language } });
   const found = messages.find(({ ruleId }) => ruleId === `lockproof/${rule}`);
   if (!found) throw new Error(`no report: ${messages.map(({ message }) => message).join('\n')}`);
-  return { ...plugin.splitMessage(found.message), full: found.message };
+  return found.message;
 }
 
 test.each(CASES)('%#: %s', async (advice, rule, code) => {
-  const english = await byHand(code, rule, 'en');
-  expect(english.byHand?.reason).toBe(advice.split('; ')[1] ?? 'lockproof has no automatic fix for it');
-  expect(english.full).toBe(`${english.message} Repair by hand: ${advice}.`);
-  const chinese = await byHand(code, rule, 'zh-CN');
-  expect(chinese.byHand?.advice).toMatch(/^手动修复：\P{ASCII}[^：]*$/u);
-  for (const { byHand: found, message } of [english, chinese]) {
-    expect(message).not.toContain('https:');
-    const [, page = ''] = /\/(eslint-plugin\/docs\/rules\/.*\.md)#by-hand$/.exec(found?.page ?? '') ?? [];
-    expect(page).toContain(`/${rule}.`);
-    expect(readFileSync(join(root, page), 'utf8')).toMatch(/^## By hand$|<a id="by-hand">/m);
-  }
+  const [english, chinese] = [await byHand(code, rule, 'en'), await byHand(code, rule, 'zh-CN')];
+  expect(english.split(' Repair by hand: ')[1]).toBe(`${advice}.`);
+  expect(chinese).toMatch(/手动修复：\P{ASCII}[^：]*$/u);
+  expect(english + chinese).not.toContain('https:');
+  for (const page of [`${rule}.md`, `${rule}.zh-CN.md`])
+    expect(readFileSync(join(root, 'eslint-plugin/docs/rules', page), 'utf8')).toMatch(
+      /^## By hand$|<a id="by-hand">/m,
+    );
 });
 
 test('a finding with a repair, and an editor that asks for none, hear of no other way', async () => {
   const code = releasing('await redis.del(key);');
-  expect((await byHand(code, 'no-blind-release', 'en')).byHand).toBeNull();
+  expect(await byHand(code, 'no-blind-release', 'en')).toMatch(/deletes B's lock here\.$/);
   const settings = { fixes: 'none' };
   const { messages } = await lint(CASES[0]?.[2] ?? '', join(root, 'order.ts'), { settings });
   expect(messages[0]?.message).toMatch(/deletes B's lock here\.$/);

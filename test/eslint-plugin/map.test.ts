@@ -1,58 +1,38 @@
 /** The map of a project's locks: an acquire in one file and its release in another are one lock. */
-/* eslint-disable @typescript-eslint/no-deprecated -- tests the released sub-path */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, extname, join } from 'node:path';
-import tsParser from '@typescript-eslint/parser';
-import { Linter } from 'eslint';
-import go from 'eslint-plugin-lockproof/go';
-import java from 'eslint-plugin-lockproof/java';
-import { elsewhereIn, mapLocks } from 'eslint-plugin-lockproof/map';
-import python from 'eslint-plugin-lockproof/python';
-import { expect, it, onTestFinished } from 'vitest';
-import { plugin } from './plugin.ts';
+import { relative } from 'node:path';
+import { expect, it } from 'vitest';
+import { setUp } from './project/support.ts';
 
-const PARSERS: Readonly<Record<string, Linter.Parser>> = { '.go': go, '.java': java, '.py': python };
-
-/** Lints the files of a project, each with what it has to know of the others. */
-function lintAll(project: Readonly<Record<string, string>>) {
-  const shop = mkdtempSync(join(tmpdir(), 'shop-'));
-  onTestFinished(() => {
-    rmSync(shop, { recursive: true });
-  });
-  for (const [name, text] of Object.entries(project)) {
-    mkdirSync(dirname(join(shop, name)), { recursive: true });
-    writeFileSync(join(shop, name), text);
-  }
-  const lint = (elsewhere: Readonly<Record<string, unknown>>) =>
-    Object.entries(project).map(([name, text]) => {
-      const linter = new Linter({ cwd: shop });
-      const config = {
-        ...plugin.configs.recommended,
-        files: ['**/?*'],
-        languageOptions: { parser: PARSERS[extname(name)] ?? tsParser },
-        settings: { lockproof: { elsewhere } },
-      };
-      const messages = linter.verify(text, [config], { filename: join(shop, name) });
-      expect(messages.filter(({ fatal }) => fatal)).toEqual([]);
-      return { name, messages, locks: plugin.locksIn(linter.getSourceCode(), messages) };
-    });
-  const byName = (files: ReturnType<typeof lint>) =>
-    new Map(files.flatMap(({ name, locks }) => (locks ? [[join(shop, name), locks] as const] : [])));
-  const files = lint(Object.fromEntries(elsewhereIn(byName(lint({})))));
+/** The decided locks of a project, and the messages for each of its files. */
+async function checkAll(files: Readonly<Record<string, string>>) {
+  const { root, locks, summarize } = setUp(files);
+  const messages: Record<string, { ruleId: string; message: string }[]> = {};
+  for (const name of Object.keys(files))
+    messages[name] = (await summarize(name)).findings.map(({ rule, message }) => ({ ruleId: rule, message }));
   return {
-    locks: mapLocks(byName(files)).map(({ key, acts }) => ({
-      key,
-      acts: acts.map((act) => ({ ...act, file: act.file.slice(shop.length + 1) })),
-    })),
-    messages: Object.fromEntries(files.map(({ name, messages }) => [name, messages])),
+    locks: (await locks())
+      .filter(({ verdict }) => verdict !== 'undecided')
+      .map(({ keyPattern, uses, findings }) => ({
+        key: keyPattern ?? '',
+        acts: uses
+          .map(({ role, path, range }) => ({
+            role,
+            range,
+            file: relative(root, path),
+            isUnsafe: findings.some((finding) => finding.path === path && overlaps(finding.range, range)),
+          }))
+          .sort((a, b) => a.role.localeCompare(b.role)),
+      })),
+    messages,
   };
 }
 
-/** The locks of a project, as `key: role file text`, unsafe acts with a `!`. */
-const mapOf = (project: Readonly<Record<string, string>>) =>
+const overlaps = (a: readonly [number, number], b: readonly [number, number]) => a[0] < b[1] && b[0] < a[1];
+
+/** The locks of a project, as `key: role file text`, reported commands with a `!`. */
+const mapOf = async (project: Readonly<Record<string, string>>) =>
   Object.fromEntries(
-    lintAll(project).locks.map(({ key, acts }) => [
+    (await checkAll(project)).locks.map(({ key, acts }) => [
       key,
       acts.map(
         ({ role, isUnsafe, file, range }) =>
@@ -76,26 +56,24 @@ export async function finish(id: string, token: string) {
 }\n`;
 const SET = "redis.set(`order:lock:${id}`, token, 'PX', 8000, 'NX')";
 
-it('an acquire and a release in two files are one lock, and the blind release makes it wrong', () => {
-  const map = mapOf({ 'start.ts': started(KEY), 'finish.ts': finished('`order:lock:${order.id}`') });
+it('an acquire and a release in two files are one lock, and the blind release makes it wrong', async () => {
+  const map = await mapOf({ 'start.ts': started(KEY), 'finish.ts': finished('`order:lock:${order.id}`') });
   expect(map).toEqual({
     'order:lock:*': [`acquire start.ts ${SET}`, '!release finish.ts redis.del(`order:lock:${order.id}`)'],
   });
 });
 
-it('the half that is wrong is reported, with the file of the other', () => {
-  const told = (start: string, finish: string) => {
-    const { messages } = lintAll({ 'start.ts': start, 'finish.ts': finish });
-    return Object.values(messages).map((own) =>
-      own.map(({ ruleId, message }) => `${ruleId ?? ''}: ${message}`),
-    );
+it('the half that is wrong is reported, with the file of the other', async () => {
+  const told = async (start: string, finish: string) => {
+    const { messages } = await checkAll({ 'start.ts': start, 'finish.ts': finish });
+    return Object.values(messages).map((own) => own.map(({ ruleId, message }) => `${ruleId}: ${message}`));
   };
   const [blind, comparing] = [finished(KEY), COMPARING];
-  expect(told(started(KEY, "'locked'"), blind)).toEqual([
+  expect(await told(started(KEY, "'locked'"), blind)).toEqual([
     [expect.stringMatching(/^lockproof\/require-unique-token: /)],
     [expect.stringMatching(/^lockproof\/no-blind-release: .* acquires the lock in `start.ts`/)],
   ]);
-  expect(told(started(KEY, "'locked'"), comparing)).toEqual([
+  expect(await told(started(KEY, "'locked'"), comparing)).toEqual([
     [
       expect.stringMatching(
         /^lockproof\/require-unique-token: .* its release in `finish.ts` deletes request B's lock/,
@@ -103,11 +81,11 @@ it('the half that is wrong is reported, with the file of the other', () => {
     ],
     [],
   ]);
-  expect(told(started(KEY), comparing)).toEqual([[], []]);
+  expect(await told(started(KEY), comparing)).toEqual([[], []]);
 });
 
-it('a key that both files import is the same key, however it is called there', () => {
-  const map = mapOf({
+it('a key that both files import is the same key, however it is called there', async () => {
+  const map = await mapOf({
     'src/keys.ts': `export const lockKey = (id: string) => ${KEY};\n`,
     'src/orders/start.ts': `import { lockKey } from '../keys.js';\n${started('lockKey(id)')}`,
     'src/finish.ts': `import * as keys from './keys';\n${finished('keys.lockKey(id)')}`,
@@ -120,8 +98,8 @@ it('a key that both files import is the same key, however it is called there', (
   });
 });
 
-it('a key that stands in a class of constants is read there, in Java as in TypeScript', () => {
-  const map = mapOf({
+it('a key that stands in a class of constants is read there, in Java as in TypeScript', async () => {
+  const map = await mapOf({
     'src/keys.ts': "export class Keys { static readonly LOCK = 'order:lock:'; }\n",
     'src/finish.ts': `import { Keys } from './keys';\n${finished('Keys.LOCK + id')}`,
     'com/shop/keys/RedisKeys.java': `package com.shop.keys;
@@ -148,16 +126,16 @@ public class Orders {
   });
 });
 
-it('a key that one of both files exports is read there', () => {
-  const map = mapOf({
+it('a key that one of both files exports is read there', async () => {
+  const map = await mapOf({
     'start.ts': `export const LOCK = 'cron:lock';\n${started('LOCK')}`,
     'finish.ts': `import { LOCK } from './start';\n${finished('LOCK')}`,
   });
   expect(Object.keys(map)).toEqual(['cron:lock']);
 });
 
-it('a lock that is taken by a function of another file stands where that function is called', () => {
-  const map = mapOf({
+it('a lock that is taken by a function of another file stands where that function is called', async () => {
+  const map = await mapOf({
     'utils/lock.ts': `${redis}export async function acquire({ lockKey, ttl }: Wanted) {
   const taken = await redis.set(lockKey, '1', 'EX', ttl, 'NX');
   return taken === 'OK';
@@ -177,8 +155,8 @@ it('a lock that is taken by a function of another file stands where that functio
   });
 });
 
-it('locks of one file are there, right ones as well, and right releases of a lock that is taken elsewhere', () => {
-  const map = mapOf({ 'start.ts': started(KEY), 'finish.ts': COMPARING });
+it('locks of one file are there, right ones as well, and right releases of a lock that is taken elsewhere', async () => {
+  const map = await mapOf({ 'start.ts': started(KEY), 'finish.ts': COMPARING });
   expect(map).toEqual({
     'order:lock:*': [
       `acquire start.ts ${SET}`,
@@ -260,11 +238,11 @@ const ways = (['go', 'java', 'py', 'js'] as const).flatMap((language) =>
 
 it.each(ways)(
   'one lock: taken in $language as $key, deleted in Node, and the other way round',
-  ({ language, key }) => {
+  async ({ language, key }) => {
     const [take, end] = [`take.${language}`, `end.${language}`];
-    const taken = lintAll({ [take]: TAKES[language](key), 'finish.ts': finished(KEY) });
-    const deleted = lintAll({ 'start.ts': started(KEY), [end]: DELETES[language](key) });
-    const placesIn = ({ locks }: ReturnType<typeof lintAll>) =>
+    const taken = await checkAll({ [take]: TAKES[language](key), 'finish.ts': finished(KEY) });
+    const deleted = await checkAll({ 'start.ts': started(KEY), [end]: DELETES[language](key) });
+    const placesIn = ({ locks }: Awaited<ReturnType<typeof checkAll>>) =>
       locks.map((lock) => [lock.key, ...lock.acts.map(({ role, file }) => `${role} ${file}`)]);
     expect(placesIn(taken)).toEqual([['order:lock:*', `acquire ${take}`, 'release finish.ts']]);
     expect(placesIn(deleted)).toEqual([['order:lock:*', 'acquire start.ts', `release ${end}`]]);
@@ -283,24 +261,24 @@ it.each(ways)(
   },
 );
 
-it('a release that serves two locks of a file stands there once', () => {
+it('a release that serves two locks of a file stands there once', async () => {
   const file = `${redis}const key = (id: string) => \`order:lock:\${id}\`;
 export async function lock(id: string) { return ${take('key(id)', "'1'")}; }
 export async function lockLong(id: string) { return await redis.set(key(id), '1', 'PX', 60_000, 'NX'); }
 export async function unlock(id: string) { await redis.del(key(id)); }\n`;
-  expect(mapOf({ 'locks.ts': file })['order:lock:*']).toEqual([
+  expect((await mapOf({ 'locks.ts': file }))['order:lock:*']).toEqual([
     expect.stringContaining('acquire locks.ts redis.set('),
     expect.stringContaining('acquire locks.ts redis.set('),
     '!release locks.ts redis.del(key(id))',
   ]);
 });
 
-it('a comment that turns a rule off counts, though no rule has spoken', () => {
+it('a comment that turns a rule off counts, though no rule has spoken', async () => {
   const finish = `${redis}export async function finish(id: string) {
   // eslint-disable-next-line lockproof/no-blind-release -- the worker is the only one that takes it
   await redis.del(${KEY});
 }\n`;
-  const map = mapOf({ 'start.ts': started(KEY), 'finish.ts': finish });
+  const map = await mapOf({ 'start.ts': started(KEY), 'finish.ts': finish });
   expect(map['order:lock:*']).toContain('release finish.ts redis.del(`order:lock:${id}`)');
 });
 
@@ -323,6 +301,9 @@ it.each([
     started(KEY),
     `${redis}export async function run(id: string) { try { await work(); } catch { await redis.del(${KEY}); } }`,
   ],
-])('silent: %s', (_, start, finish) => {
-  expect(mapOf({ 'start.ts': start, 'finish.ts': finish })).toEqual({});
+])('silent: %s', async (_, start, finish) => {
+  expect(await checkAll({ 'start.ts': start, 'finish.ts': finish })).toEqual({
+    locks: [],
+    messages: { 'start.ts': [], 'finish.ts': [] },
+  });
 });

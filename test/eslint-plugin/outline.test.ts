@@ -1,18 +1,13 @@
 /** What editors draw of a lock: each report leads to the other half of its bug. */
-import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import { plugin } from './plugin.ts';
+import { findingOf } from './project/support.ts';
 
 const UNLOCK = `const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";`;
 
 /** The steps of the lock behind the first report of a rule, as `role: text`. */
-function outlineOf(rule: string, code: string) {
+async function outlineOf(rule: string, code: string) {
   const text = `import { Redis } from 'ioredis';\nimport { randomUUID } from 'node:crypto';\nconst redis = new Redis();\n${code}\n`;
-  const linter = new Linter();
-  const messages = linter.verify(text, plugin.configs.strict, { filename: 'stock.mjs' });
-  const message = messages.find(({ ruleId }) => ruleId === `lockproof/${rule}`);
-  if (!message) throw new Error(`no report of ${rule} among ${JSON.stringify(messages)}`);
-  const outline = plugin.lockBehind(linter.getSourceCode(), message);
+  const { outline } = await findingOf(rule, text);
   return (
     outline && { ...outline, steps: outline.steps.map(({ role, range }) => [role, text.slice(...range)]) }
   );
@@ -23,8 +18,8 @@ const locked = (acquire: string, release: string, work = 'await work();') =>
 
 const FIXED = "redis.set(key, 'locked', 'PX', 8000, 'NX')";
 
-it.each(['require-unique-token', 'no-blind-release'])('%s: the acquire and the release', (rule) => {
-  expect(outlineOf(rule, locked(FIXED, 'await redis.del(key);'))).toMatchObject({
+it.each(['require-unique-token', 'no-blind-release'])('%s: the acquire and the release', async (rule) => {
+  expect(await outlineOf(rule, locked(FIXED, 'await redis.del(key);'))).toMatchObject({
     key: 'key',
     ttlMs: 8000,
     steps: [
@@ -34,10 +29,10 @@ it.each(['require-unique-token', 'no-blind-release'])('%s: the acquire and the r
   });
 });
 
-it('no-get-then-del: the GET as well', () => {
+it('no-get-then-del: the GET as well', async () => {
   const release = 'if ((await redis.get(key)) === token) await redis.del(key);';
   const code = `const token = randomUUID();\n${locked("redis.set(key, token, 'EX', 8, 'NX')", release)}`;
-  expect(outlineOf('no-get-then-del', code)).toMatchObject({
+  expect(await outlineOf('no-get-then-del', code)).toMatchObject({
     key: 'key',
     ttlMs: 8000,
     steps: [
@@ -48,20 +43,20 @@ it('no-get-then-del: the GET as well', () => {
   });
 });
 
-it('no-unchecked-release: the Lua text, once for all its calls', () => {
+it('no-unchecked-release: the Lua text, once for all its calls', async () => {
   const release = 'await redis.eval(UNLOCK, 1, key, token);';
   const code = `${UNLOCK}\nconst token = randomUUID();\n${locked("redis.set(key, token, 'EX', 8, 'NX')", release)}`;
-  expect(outlineOf('no-unchecked-release', code)?.steps).toEqual([
+  expect((await outlineOf('no-unchecked-release', code))?.steps).toEqual([
     ['script', UNLOCK.slice('const UNLOCK = '.length, -1)],
     ['acquire', "redis.set(key, token, 'EX', 8, 'NX')"],
     ['release', 'redis.eval(UNLOCK, 1, key, token)'],
   ]);
 });
 
-it('no-unguarded-script: the call that runs it, and the acquire of its key', () => {
+it('no-unguarded-script: the call that runs it, and the acquire of its key', async () => {
   const script = `"return redis.call('del', KEYS[1])"`;
   const code = `const UNLOCK = ${script};\n${locked(FIXED, 'await redis.eval(UNLOCK, 1, key);')}`;
-  expect(outlineOf('no-unguarded-script', code.replaceAll('key', 'lockKey'))).toMatchObject({
+  expect(await outlineOf('no-unguarded-script', code.replaceAll('key', 'lockKey'))).toMatchObject({
     key: 'lockKey',
     ttlMs: 8000,
     steps: [
@@ -72,9 +67,11 @@ it('no-unguarded-script: the call that runs it, and the acquire of its key', () 
   });
 });
 
-it('no-ignored-lease-loss: the renewal on its timer', () => {
+it('no-ignored-lease-loss: the renewal on its timer', async () => {
   const work = 'setInterval(() => redis.pexpire(key, 8000), 2000);\n    await work();';
-  expect(outlineOf('no-ignored-lease-loss', locked(FIXED, 'await redis.del(key);', work))?.steps).toEqual([
+  expect(
+    (await outlineOf('no-ignored-lease-loss', locked(FIXED, 'await redis.del(key);', work)))?.steps,
+  ).toEqual([
     ['acquire', FIXED],
     ['renewal', 'redis.pexpire(key, 8000)'],
     ['release', 'redis.del(key)'],
@@ -84,22 +81,15 @@ it('no-ignored-lease-loss: the renewal on its timer', () => {
 it.each([
   ['require-write-guard', `await db.query("update stock set units = 1 where sku = '42'");`],
   ['no-token-in-logs', 'console.log(token); await work();'],
-])('%s: the lock around a place that is no part of it', (rule, work) => {
+])('%s: the lock around a place that is no part of it', async (rule, work) => {
   const code = `export async function run(key, work, db) {
   const token = randomUUID();
   if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
   ${work}
   await redis.del(key);
 }`;
-  expect(outlineOf(rule, code)?.steps).toEqual([
+  expect((await outlineOf(rule, code))?.steps).toEqual([
     ['acquire', "redis.set(key, token, 'PX', 8000, 'NX')"],
     ['release', 'redis.del(key)'],
   ]);
-});
-
-it('knows nothing of the messages of others', () => {
-  const linter = new Linter();
-  linter.verify('debugger;', { rules: { 'no-debugger': 'error' } });
-  const message = { ruleId: 'no-debugger', line: 1, column: 1 } as Linter.LintMessage;
-  expect(plugin.lockBehind(linter.getSourceCode(), message)).toBeNull();
 });

@@ -3,7 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { DiagnosticSeverity } from 'vscode-languageserver/node';
-import { writeImport, writeLock } from '../../scripts/surface/faulty-helpers.ts';
+import { writeImport, writeLock } from '../runtime/cli/baselines/faulty-helpers.ts';
 import { FILE, writeRecorded } from '../runtime/cli/baseline-project.ts';
 import { GATE, GATE_IMPORT, USES } from '../runtime/cli/gate-project.ts';
 import { check } from '../runtime/cli/lockproof.ts';

@@ -42,6 +42,8 @@ export {
   type LanguageId,
 } from '../workspace/languages.ts';
 export { listHelperCallers } from '../project/helpers/helper-callers.ts';
+export type { LockStep } from '../locks/outline-steps.ts';
+export type { LockRace, RaceCost, RaceDeed } from '../locks/race-diagram.ts';
 export { overlaps } from '../support/spans.ts';
 export { MAX_FILE_BYTES } from '../project/model.ts';
 export type { HostConfig, ProjectOptions, RequestOptions } from './options.ts';

@@ -1,14 +1,8 @@
 /** The last sentence of a message whose finding `eslint --fix` leaves: the command that fixes it, or the repair by hand. */
-import { REASONS } from '../fixes/reasons.ts';
 import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.ts';
 import type { Fix } from '../fixes/result.ts';
 import installFolder from '../install-folder.cjs';
-import { RULE_DEFINITIONS } from '../rules/index.ts';
-import { pageOf } from '../support/page.ts';
-import { escapeRegExp } from '../support/regexp.ts';
 import { fill, inLanguage, type Text, type TextData } from '../support/text.ts';
-
-const LANGUAGES = ['en', 'zh'] as const;
 
 /** Plug'n'Play has no `node_modules/.bin` for npx to look in, and npx refuses a project whose `devEngines` names pnpm. */
 function findRunner(): string {
@@ -64,46 +58,4 @@ export function adviseOn(fix: Fix): Text {
   const [doubt] = fix.changes;
   if (!doubt) return asEnding(RUN, { command: FIX });
   return asEnding(REVIEW, { run: { ...RUN, data: { command: `${FIX} --unsafe-fixes` } }, doubt });
-}
-
-interface SplitMessage {
-  readonly message: string;
-  readonly byHand: {
-    /** "Repair by hand: …" or "Run …" */
-    readonly advice: string;
-    readonly reason: string;
-    /** The section of the rule's page that shows how. */
-    readonly page: string;
-  } | null;
-}
-
-/** Separates the advice from a message, for hosts that show it elsewhere. */
-export function splitMessage(text: string): SplitMessage {
-  for (const language of LANGUAGES) {
-    const decision = `(?:${fill(DECISION[language], { reason: '(?<reason>.*)' })})?`;
-    const byHand = fill(BY_HAND[language], { repair: '(?<repair>[^;；]*)', decision });
-    // The message may come from another installation, which spells the program differently.
-    const run = fill(RUN[language], { command: '[^`]*lockproof check --fix[^`]*' });
-    const review = fill(REVIEW[language], { run: '', doubt: '(?<doubt>.*)' });
-    const ending = fill(ENDING[language], { advice: `(?<advice>${byHand}|${run})(?:${review})?` });
-    const {
-      message,
-      advice,
-      repair,
-      doubt,
-      reason = doubt ?? (repair ? REASONS.noFixer : REASONS.otherFiles)[language],
-    } = new RegExp(`^(?<message>.*)${ending}$`, 's').exec(text)?.groups ?? {};
-    const rule = message && findRuleOf(message, language);
-    if (message && advice && rule)
-      return { message, byHand: { advice, reason, page: `${pageOf(rule, language)}#by-hand` } };
-  }
-  return { message: text, byHand: null };
-}
-
-function findRuleOf(message: string, language: keyof Text): string | undefined {
-  const isFilledFrom = (template: Text): boolean => {
-    const fixedParts = template[language].split(/\{\{\w+\}\}/).map(escapeRegExp);
-    return new RegExp(`^${fixedParts.join('.*')}$`, 's').test(message);
-  };
-  return RULE_DEFINITIONS.find(({ messages }) => Object.values(messages).some(isFilledFrom))?.name;
 }

@@ -79,9 +79,6 @@ export function openLintedFile(context: Rule.RuleContext): LintedFile | null {
   return last.linted;
 }
 
-export const findLintedFile = (sourceCode: object): OpenFile | null =>
-  last?.sourceCode === sourceCode && !last.linted?.hasFailed ? (last.linted?.open?.() ?? null) : null;
-
 /** The rules that ESLint runs on a linted file, by name. */
 export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => new Map());
 

@@ -34,7 +34,6 @@ import {
   type LintedFile,
 } from './linted-file.ts';
 import { offerFix } from './offer.ts';
-import { deferReports, rememberReport } from './reports.ts';
 import { setRunningRules } from './running-rules.ts';
 import { isLeftToOtherStep } from './steps.ts';
 import { recallReports } from './stored-reports.ts';
@@ -118,9 +117,7 @@ function checkFile(run: RuleRun, options: RuleOptions): readonly object[] {
   const accepted = baselineOf(model)(enabledRulesOf(linted)).listAccepted(file.path, rule.name);
   // Whether a fix in steps starts depends on the files that the run will come to.
   const variant = [context.id, options, running, ...suppressions, accepted, writesFixes() && process.argv];
-  const { descriptors, isStored } = recallReports(model, file.path, variant, compute);
-  if (isStored) deferReports(context.sourceCode, compute);
-  return descriptors;
+  return recallReports(model, file.path, variant, compute);
 }
 
 /** Runs once, after the last rule, and reports for all of them. */
@@ -174,7 +171,6 @@ function checkCode(run: RuleRun, model: Model, file: OpenFile, options: RuleOpti
   // An editor shows suppressed reports, and `--fix` repairs them.
   const isSuppressed = onlyReports() && shown.length <= (suppressions(rule.name).get(file.path) ?? 0);
   return shown.map((report) => {
-    rememberReport(context, file, report);
     // ESLint needs the report to see that its comment or suppression is in use, but shows neither the message nor a fix.
     const isHidden = isSuppressed || allDirectivesOf(context.sourceCode).isDisabled(rule.name, report.range);
     const { advice, ...offer } = isHidden

@@ -70,14 +70,13 @@ interface Descriptor {
 /**
  * The report descriptors of one rule for the linted file, whose text the store must have. Those with an edit are computed anew.
  * @param variant what they depend on beside the project and the model's settings: the rule and its options
- * @returns `isStored` is true if `compute` was not called
  */
 export function recallReports(
   model: Model,
   path: string,
   variant: unknown,
   compute: () => readonly Descriptor[],
-): { descriptors: readonly Descriptor[]; isStored: boolean } {
+): readonly Descriptor[] {
   let fresh: readonly Descriptor[] | undefined;
   const stored =
     isConnected(model) &&
@@ -86,9 +85,7 @@ export function recallReports(
       fresh = compute();
       return fresh.every(({ fix, suggest }) => !fix && !suggest) && fresh.map(withoutTree);
     });
-  return stored && !fresh
-    ? { descriptors: stored, isStored: true }
-    : { descriptors: fresh ?? compute(), isStored: false };
+  return fresh ?? (stored || compute());
 }
 
 const withoutTree = ({ node, ...descriptor }: Descriptor): Descriptor => ({

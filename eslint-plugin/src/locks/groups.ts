@@ -7,21 +7,17 @@ import {
   tokenOf,
 } from 'lockproof-engine';
 import type { CommandGroup, GroupedCommand } from './pairing.ts';
-import type { Range } from '../support/types.ts';
 import type { FileLock, LockCall, Locks } from './index.ts';
 
-type Life = Pick<FileLock, 'isKept' | 'lifetime' | 'ttl'>;
+type Life = Pick<FileLock, 'isKept' | 'lifetime'>;
 
-/** @param reports the reported ranges of the file */
-export function groupCommands(
-  { locks, undecided, unpaired, analysis }: Locks,
-  reports: readonly Range[] = [],
-): CommandGroup[] {
-  const describe = (role: GroupedCommand['role'], lockCall: LockCall): GroupedCommand => {
-    const { call, key, compares, names, words } = lockCall;
-    const isUnsafe = reports.some(([start, end]) => start < call.range[1] && call.range[0] < end);
-    return { role, range: call.range, key, ttlMs: null, isUnsafe, compares, names, words };
-  };
+export function groupCommands({ locks, undecided, unpaired, analysis }: Locks): CommandGroup[] {
+  const describe = (role: GroupedCommand['role'], { compares, names, words }: LockCall): GroupedCommand => ({
+    role,
+    compares,
+    names,
+    words,
+  });
   const unpairedGroup = ({ pattern }: LockCall, act: GroupedCommand): CommandGroup => ({
     isLock: false,
     pattern,
@@ -29,7 +25,6 @@ export function groupCommands(
   });
   const describeAcquire = (call: LockCall, life: Life, isOfHold: boolean): GroupedCommand => ({
     ...describe('acquire', call),
-    ttlMs: life.ttl?.ms ?? null,
     ...describeLife(life),
     ...(isOfHold && { isOfHold }),
   });

@@ -17,26 +17,3 @@ export interface LockStep {
   /** Offsets into the text without its byte order mark. */
   range: readonly [start: number, end: number];
 }
-
-/**
- * A lock that one function acquires and another releases, as a fix would write it: `lease = await acquire.text`. Where these functions
- * stand in two files, each has parts of its own.
- */
-export interface LockParts {
-  file: string;
-  /** Stable across fixes of other locks. */
-  id: string;
-  /** True if the runtime is known to support its client and TTL. */
-  isSafe: boolean;
-  /** Null if another file acquires it. */
-  acquire: { range: readonly [start: number, end: number]; text: string } | null;
-  /** The file with the rest of the lock; null if this file has all of it. */
-  takenIn: { file: string; pattern: string } | null;
-  releases: readonly (readonly [start: number, end: number])[];
-  /** The local names of these runtime exports, after the imports are added. */
-  releaseLease: string;
-  /** Empty in plain JavaScript. */
-  leaseType: string;
-  /** The edits other than the calls: added imports and removed unused constants. */
-  edits: readonly { range: readonly [start: number, end: number]; text: string }[];
-}

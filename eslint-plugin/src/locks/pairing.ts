@@ -1,26 +1,23 @@
 /** Pairs an acquire in one file with a release of the same key in another. */
 import type { Lifetime } from 'lockproof-engine/lifetimes';
 import { hasLockWord, isAcquireName, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
-import type { Partners } from '../workspace/settings.ts';
 
-type Offsets = readonly [start: number, end: number];
+/** By key pattern, the other file that acquires or releases a lock. */
+export interface Partners {
+  readonly taken: Readonly<Record<string, string>>;
+  readonly released: Readonly<Record<string, string>>;
+}
 
 /** The commands of one lock, or a single command that may be half of one. */
-export interface CommandGroup<Range = Offsets> {
+export interface CommandGroup {
   readonly isLock: boolean;
   /** Such as `order:lock:*`; null if the key has no literal part. */
   readonly pattern: string | null;
-  readonly acts: readonly GroupedCommand<Range>[];
+  readonly acts: readonly GroupedCommand[];
 }
 
-export interface GroupedCommand<Range = Offsets> {
+export interface GroupedCommand {
   readonly role: 'acquire' | 'release' | 'renewal';
-  readonly range: Range;
-  /** The key expression as written. */
-  readonly key: string;
-  readonly ttlMs: number | null;
-  /** True if a rule reports it. */
-  readonly isUnsafe: boolean;
   /** True if it compares the owner atomically. */
   readonly compares: boolean;
   /** True for an acquire that stores its owner's id, and for a delete that compares it. */
@@ -33,20 +30,11 @@ export interface GroupedCommand<Range = Offsets> {
   readonly words: string;
 }
 
-/** What `plugin.locksIn` returns. */
-export interface FileLocks<Range = GroupedCommand['range']> {
-  readonly groups: readonly CommandGroup<Range>[];
-  /** Always empty: calls into other files are already resolved in `groups`. */
-  readonly calls?: readonly never[];
-  /** Always empty: imported keys are already resolved in `groups`. */
-  readonly keys?: Readonly<Record<string, string>>;
-}
-
-export interface FileGroup<Range = unknown> extends CommandGroup<Range> {
+export interface FileGroup extends CommandGroup {
   readonly file: string;
 }
 
-const isAcquire = ({ role }: GroupedCommand<unknown>): boolean => role === 'acquire';
+const isAcquire = ({ role }: GroupedCommand): boolean => role === 'acquire';
 
 /** @param candidatesFor the groups of other files that have a pattern; asked only for half a lock */
 export function pairGroups(
@@ -72,19 +60,19 @@ export function pairGroups(
 }
 
 /** Prefers another half to a lock that is complete without this one. */
-export function findPartner(
+function findPartner(
   { file, acts: [own] }: FileGroup,
   candidates: readonly FileGroup[],
 ): FileGroup | undefined {
   if (!own) return undefined;
-  const complements = (other: GroupedCommand<unknown>): boolean =>
+  const complements = (other: GroupedCommand): boolean =>
     isAcquire(own) !== isAcquire(other) && (isAcquire(own) ? namesLock(own, other) : namesLock(other, own));
   const matching = candidates.filter((other) => other.file !== file && other.acts.some(complements));
   return matching.find(({ isLock }) => !isLock) ?? matching[0];
 }
 
 /** Heuristic: no trace connects the two files, so a lock word, a compared owner or a pair of names such as `take…` and `free…` must. */
-function namesLock(acquire: GroupedCommand<unknown>, release: GroupedCommand<unknown>): boolean {
+function namesLock(acquire: GroupedCommand, release: GroupedCommand): boolean {
   const words = [acquire.words, release.words, ...acquire.names, ...release.names].join(' ');
   if (hasLockWord(words)) return true;
   const isHold = !!acquire.isOfHold && !!release.isOfHold;

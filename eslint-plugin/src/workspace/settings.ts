@@ -8,12 +8,6 @@ export const PRESETS = ['recommended', 'strict', 'all'] as const;
 
 export type Preset = (typeof PRESETS)[number];
 
-/** By key pattern, the other file that acquires or releases a lock. */
-export interface Partners {
-  readonly taken: Readonly<Record<string, string>>;
-  readonly released: Readonly<Record<string, string>>;
-}
-
 /** `rules/config-schema.ts` describes the settings that users write. */
 export interface LockproofSettings {
   clients: readonly string[];
@@ -28,8 +22,6 @@ export interface LockproofSettings {
   cache: boolean;
   /** Set by a host that adds the runtime to `package.json` when a fix imports it. */
   addsRuntime: boolean;
-  /** The result of the deprecated `elsewhereIn`. It replaces the search for the other half of a file's locks. */
-  elsewhere: Readonly<Record<string, Partners>>;
 }
 
 const strings = (value: unknown): string[] =>
@@ -51,7 +43,6 @@ export const readSettings = (given: Readonly<Record<string, unknown>>): Lockproo
   tests: given.tests === true,
   cache: given.cache !== false,
   addsRuntime: given.addsRuntime === true,
-  elsewhere: (given.elsewhere ?? {}) as LockproofSettings['elsewhere'],
 });
 
 const TEST_FILE =

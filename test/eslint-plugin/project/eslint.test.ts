@@ -61,14 +61,8 @@ export async function load(work) {
     const { messages } = setUpEslint(HELD, { settings: { language, fixes: 'suggest-only' } });
     const { message = '' } = (await messages('gate.js')).at(-1) ?? {};
     expect(message).not.toMatch(/by hand|手动/);
-    const { byHand } = plugin.splitMessage(message);
-    expect(byHand?.advice).toMatch(/ `npx --no lockproof check --fix --unsafe-fixes`$/);
     // The doubt follows the command.
-    expect(byHand?.reason).toContain('`fixes`');
-    expect(message).toContain(byHand?.reason);
-    // An editor also gets the messages of a plugin that pnpm has installed.
-    expect(plugin.splitMessage(message.replace('npx --no', 'pnpm exec')).byHand?.reason).toBe(byHand?.reason);
-    expect(byHand?.page).toContain('no-blind-release');
+    expect(message).toMatch(/ `npx --no lockproof check --fix --unsafe-fixes`.*`fixes`/);
   });
 });
 

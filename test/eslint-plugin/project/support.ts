@@ -56,3 +56,11 @@ export function setUp(
       project.locks(await Promise.all(names.map(summarize))),
   };
 }
+
+/** The first finding of a rule in a project of one file. */
+export async function findingOf(rule: string, text: string) {
+  const { findings } = await setUp({ 'stock.mjs': text }, { preset: 'all' }).summarize('stock.mjs');
+  const finding = findings.find((each) => each.rule === `lockproof/${rule}`);
+  if (!finding) throw new Error(`no finding of ${rule} among ${findings.map((each) => each.rule).join()}`);
+  return finding;
+}

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { draw, SEED } from '../../../scripts/quality/draw.ts';
-import { FAULTS, writeImport, writeLock, type Fault } from '../../../scripts/surface/faulty-helpers.ts';
+import { FAULTS, writeImport, writeLock, type Fault } from './baselines/faulty-helpers.ts';
 import { isInShare } from '../../support/share.ts';
 import { FILE, record, RELEASES, writeRecorded } from './baseline-project.ts';
 import { check } from './lockproof.ts';

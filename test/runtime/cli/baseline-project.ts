@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ESLint, type Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
-import { writeProject, type Fault } from '../../../scripts/surface/faulty-helpers.ts';
+import { writeProject, type Fault } from './baselines/faulty-helpers.ts';
 import { check } from './lockproof.ts';
 import { LINTER, project } from './project.ts';
 

@@ -2,8 +2,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.ts';
-import { NEW_LOCK, UNREAD_KEYS } from '../../../scripts/surface/unread-keys.ts';
+import { writeImport, writeLock, writeProject } from './baselines/faulty-helpers.ts';
+import { NEW_LOCK, UNREAD_KEYS } from './baselines/unread-keys.ts';
 import { FILE, record, writeRecorded } from './baseline-project.ts';
 import { IMPORT, PLAIN } from './helper-project.ts';
 import { check, checkJson } from './lockproof.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { format } from 'prettier';
 import { describe, expect, test } from 'vitest';
-import { writeImport, writeLock, writeProject } from '../../../scripts/surface/faulty-helpers.ts';
+import { writeImport, writeLock, writeProject } from './baselines/faulty-helpers.ts';
 import { FILE, record } from './baseline-project.ts';
 import { CLIENT, GATE, GATE_IMPORT, inline, USES } from './gate-project.ts';
 import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.ts';

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { writeProject } from '../../../scripts/surface/faulty-helpers.ts';
+import { writeProject } from './baselines/faulty-helpers.ts';
 import { CALLERS, OPTIONAL } from './helper-project.ts';
 import { check, checkJson } from './lockproof.ts';
 import { LINTER, project, WRONG } from './project.ts';

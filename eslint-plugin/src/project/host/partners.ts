@@ -18,8 +18,7 @@ import { defineQuery } from '../cache/queries.ts';
 import { attemptOr } from '../../workspace/errors.ts';
 import { findKeyFiles, findLiteralFiles } from '../key-search/files.ts';
 import type { Model, OpenFile } from '../interfaces.ts';
-import { pairGroups, type FileGroup } from '../../locks/pairing.ts';
-import type { Partners } from '../../workspace/settings.ts';
+import { pairGroups, type FileGroup, type Partners } from '../../locks/pairing.ts';
 import { patternOfKey } from '../records/uses.ts';
 
 const NEAR_CHARS = 1_000;
@@ -29,16 +28,16 @@ const isAlike = (other: string | null, pattern: string): boolean =>
 
 export function findCrossFileFacts(model: Model, file: OpenFile): CrossFileFacts | null {
   const { path, settings } = file;
-  const partners = settings.elsewhere[path] ?? (settings.imports ? findPartners(model, file) : null);
+  const partners = settings.imports ? findPartners(model, file) : null;
   if (!partners) return null;
-  const taken = settings.imports ? Object.entries(partners.taken) : [];
+  const taken = Object.entries(partners.taken);
   const lifetimes = taken.flatMap(([pattern, taker]) =>
     readGroups(model, taker).flatMap(({ pattern: other, acts: [first] }) =>
       isAlike(other, pattern) && first?.keptAs ? [[pattern, first.keptAs] as const] : [],
     ),
   );
   return {
-    taken: new Map(Object.entries(partners.taken)),
+    taken: new Map(taken),
     released: new Map(Object.entries(partners.released)),
     lifetimes: new Map(lifetimes),
     selfReleased: new Set(

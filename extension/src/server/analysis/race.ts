@@ -1,6 +1,11 @@
 /** Words the steps of a race and locates them, also in other files. */
-import type { LockRace } from 'eslint-plugin-lockproof';
-import { mapRange, type FileChange, type Finding, type Lock } from 'eslint-plugin-lockproof/project';
+import {
+  mapRange,
+  type FileChange,
+  type Finding,
+  type Lock,
+  type LockRace,
+} from 'eslint-plugin-lockproof/project';
 import { durationIn } from 'eslint-plugin-lockproof/text';
 import type { RaceStep } from '../../protocol/messages.ts';
 import { editsBetween } from './edits.ts';

@@ -1,5 +1,5 @@
 /** The plain data that the server exchanges with its analysis thread. */
-import type { LockStep } from 'eslint-plugin-lockproof';
+import type { LockStep } from 'eslint-plugin-lockproof/project';
 import type { HostConfig, Outcome, Preset } from 'eslint-plugin-lockproof/project';
 import type { Location, Range, TextDocumentEdit } from 'vscode-languageserver/node';
 import type { FindingParams, FixableRace, Place, Race, RepairByHand } from '../../protocol/messages.ts';

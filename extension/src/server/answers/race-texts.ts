@@ -1,5 +1,5 @@
 /** The wording of a race's steps and consequences. */
-import type { RaceCost, RaceDeed } from 'eslint-plugin-lockproof';
+import type { RaceCost, RaceDeed } from 'eslint-plugin-lockproof/project';
 import { message, type Text } from 'eslint-plugin-lockproof/text';
 
 type Describe = (who: string, other: string, ttl: string | null) => string;

@@ -1,4 +1,8 @@
-/** Stores the baselines that a release writes for the faulty helpers and the unread keys, so that their tests need no git history. */
+/**
+ * Stores the baselines that a release writes for the faulty helpers and the unread keys, so that their tests need no git history.
+ *
+ * Usage: node test/runtime/cli/baselines/record-baselines.ts COMMIT BUILT_CHECKOUT
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +29,7 @@ function recordBaseline(program: string, files: Files): unknown {
   }
 }
 
-export function recordBaselines(commit: string, checkout: string): void {
+function recordBaselines(commit: string, checkout: string): void {
   const program = resolve(checkout, 'runtime/bin/lockproof.js');
   const faults = (Object.keys(FAULTS) as Fault[]).map((fault) => [fault, writeProject(fault)] as const);
   for (const [group, projects] of [
@@ -36,8 +40,12 @@ export function recordBaselines(commit: string, checkout: string): void {
       ([name, files]) => `  "${name}": ${JSON.stringify(recordBaseline(program, files))}`,
     );
     writeFileSync(
-      join(import.meta.dirname, `../../test/runtime/cli/fixtures/baselines/${commit}-${group}.json`),
+      join(import.meta.dirname, `../fixtures/baselines/${commit}-${group}.json`),
       `{\n${lines.join(',\n')}\n}\n`,
     );
   }
 }
+
+const [commit, checkout] = process.argv.slice(2);
+if (!commit || !checkout) throw new Error('Name the commit of a release, and a built checkout of it.');
+recordBaselines(commit, checkout);

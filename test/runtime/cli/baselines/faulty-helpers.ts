@@ -1,6 +1,6 @@
 /**
  * Projects whose lock helper has one fault. `test/runtime/cli/fixtures/baselines/COMMIT-faults.json` holds what a release has recorded
- * for each, so after a change here, run `npm run surface -- --baselines COMMIT BUILT_CHECKOUT` for each of those releases.
+ * for each, so after a change here, run `record-baselines.ts` for each of those releases.
  */
 const CLIENT = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 const SET = "await redis.set(key, token, 'PX', 30000, 'NX')";
