@@ -32,27 +32,32 @@ test('a lock on a plain connection takes two commands', async () => {
   for (let round = 0; round < 2; round++) await withLock(client, 'plain', TTL, () => undefined);
   const send = vi.spyOn(client, 'sendCommand');
   await withLock(client, 'plain', TTL, () => undefined);
-  expect(send.mock.calls.map(([{ name }]) => name)).toEqual(['evalsha', 'evalsha']);
+  expect(send.mock.calls.map(([{ name }]) => name)).toEqual(['eval', 'evalsha']);
 });
 
-test('a first acquire runs before QUIT on a server without scripts', async () => {
+test.each([
+  ['a first', 0],
+  ['a repeated', 2],
+])('%s acquire runs before QUIT on a server that has lost its scripts', async (key, refusals) => {
   const client = connect();
   const other = await createClient({ url: server.url }).connect();
-  await redis.script('FLUSH');
-  const [lease] = await Promise.all([tryAcquireLease(client, 'first', TTL), client.quit()]);
-  expect(await redis.get('first')).toBe(lease?.token);
-  await redis.script('FLUSH');
-  const [second] = await Promise.all([tryAcquireLease(other, 'second', TTL), other.close()]);
-  expect(await redis.get('second')).toBe(second?.token);
+  for (const [each, quit] of [
+    [client, () => client.quit()],
+    [other, () => other.close()],
+  ] as const) {
+    await redis.set(key, 'another');
+    for (let round = 0; round < refusals; round++) await tryAcquireLease(each, key, TTL);
+    await redis.del(key);
+    await redis.script('FLUSH');
+    const [lease] = await Promise.all([tryAcquireLease(each, key, TTL), quit()]);
+    expect(await redis.get(key)).toBe(lease?.token);
+  }
 });
 
-test('so does the first acquire after a reconnect', async () => {
+test('so does an acquire on a connection that has held locks before', async () => {
   const client = connect();
   for (let round = 0; round < 2; round++) await withLock(client, 'again', TTL, () => undefined);
   await redis.script('FLUSH');
-  await new Promise((ready) => {
-    client.once('ready', ready).disconnect(true);
-  });
   const [lease] = await Promise.all([tryAcquireLease(client, 'again', TTL), client.quit()]);
   expect(await redis.get('again')).toBe(lease?.token);
 });

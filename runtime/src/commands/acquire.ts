@@ -34,7 +34,9 @@ export function sendAcquire(
   const args = [owned.token, String(ttlMs)];
   if (queue) args.push(queue.channel, queue.mode, String(Math.round(queue.waitedMs)));
   if (queue?.onlyJoins) args.push(ONLY_JOINS);
-  let command = runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args);
+  // Only a waiter may take a second round trip. Any other acquire has to run before the caller's next command, as a SET does.
+  const sendAs = queue && !queue.onlyJoins ? 'hash' : 'text';
+  let command = runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args, sendAs);
   if (locks.length > 1 && !redis.isCluster) command = confirmSameShard(owned, command);
   if ('nodes' in redis) command = confirmQuorum(owned, command);
   return withTimeout(redis.clock, command, timeoutMs, () => {

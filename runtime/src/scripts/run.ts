@@ -61,7 +61,7 @@ export function runScript(
   const argv = id ? [...args, id] : args;
   const verify = id ? (reply: unknown): unknown => verifyReply(redis, id, reply) : null;
   // The server may lack the script, and a second round trip would wait behind the caller's next command, such as QUIT or BLPOP.
-  const isFirstUse = (isRelease || template === ACQUIRE) && markFirstUse(redis, script);
+  const isFirstUse = isRelease && markFirstUse(redis, script);
   const how = isFirstUse ? asText(sendAs) : sendAs;
   if (redis.onPrimary && CONFIRMING.includes(script.name))
     return redis.onPrimary(() => send(redis, script, keys, argv, how, null)).then(verify, recover);
