@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Connected } from '../support/clients.ts';
 import { useFaultyRedis } from '../support/faulty-redis.ts';
 import { until } from '../support/until.ts';
-import { connect, LITERAL, repairs, runOf, type Repair, type Run } from './repair-pairs.ts';
+import { connect, LITERAL, repairs, runOf, textOf, type Repair, type Run } from './repair-pairs.ts';
 
 interface User {
   repair: Repair;
@@ -30,6 +30,10 @@ afterAll(() => {
 });
 
 const namesOf = (some: readonly User[]): string[] => some.map(({ repair }) => repair.name);
+
+/** A script, and a release with `throws`, wait as long as their client does. */
+const givesUpInTime = (repair: Repair): boolean =>
+  repair.rules === LITERAL && !textOf(repair, 'after').includes('throws: true');
 
 /** Runs the code of a user; `ended` never rejects. */
 function visit({ run, connected, key }: User, work = () => Promise.resolve()) {
@@ -72,8 +76,7 @@ test.each(['silence', 'refuse'] as const)(
     await until('all are in', () => visits.every(({ isIn }) => isIn));
     faulty.proxy[fault]();
     leave();
-    // The runtime gives up in time. Other releases wait as long as their client does.
-    const byRuntime = visits.filter((_visit, i) => users[i]?.repair.rules === LITERAL);
+    const byRuntime = visits.filter((_visit, i) => users[i] && givesUpInTime(users[i].repair));
     await Promise.all(byRuntime.map(({ ended }) => ended));
 
     for (const { key } of users) await faulty.direct.set(key, 'B', 'PX', 600_000);

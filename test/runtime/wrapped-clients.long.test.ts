@@ -69,7 +69,7 @@ test('a closed cluster of node-redis rejects, and does not block the process', a
     timeout: 300_000,
     killSignal: 'SIGKILL',
   });
-  expect(stdout.trim()).toBe('LOCKPROOF_UNAVAILABLE');
+  expect(stdout.trim()).toBe('LOCKPROOF_UNAVAILABLE rejected');
 });
 
 test("a cluster of node-redis 4 sends each script to its key's node", async () => {

@@ -18,13 +18,13 @@ for (const kind of clusters) {
     await acquireLease(wrapped, `closed ${nameOf(kind)} ${String(i)}`, TTL);
   close();
   for (const wrapped of [...used, ...unused]) {
-    const calls = [
+    const [acquire, release] = await Promise.allSettled([
       acquireLease(wrapped, 'closed', TTL),
       releaseLease(wrapped, 'closed', 'token', { throws: true }),
-    ];
-    for (const end of await Promise.allSettled(calls)) {
-      codes.add(end.status === 'rejected' ? (end.reason as { code: string }).code : 'none');
-    }
+    ]);
+    codes.add(acquire.status === 'rejected' ? (acquire.reason as { code: string }).code : 'none');
+    // With `throws`, the error is the client's own, which has no code.
+    codes.add(release.status);
   }
 }
 console.log(...codes);
