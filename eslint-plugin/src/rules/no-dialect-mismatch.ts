@@ -15,6 +15,9 @@ import type { FileLock } from '../locks/index.ts';
 import { findTestOfOutcome, listReleasesWithOutcome } from '../locks/tested-outcome.ts';
 import { keepsLeaseWithoutKey } from '../semantic/redis/runtime-calls.ts';
 import type { Node } from '../support/types.ts';
+import { matching } from '../workspace/text-facts.ts';
+
+const NAMES_KEEP_LEASE = matching(/\bkeepLease\b/);
 
 export default defineRule({
   name: 'no-dialect-mismatch',
@@ -106,7 +109,7 @@ export default defineRule({
       const node = contains(sourceCode.ast, call) && findTestOfOutcome(call);
       if (node) report({ node, lock, messageId: 'testedOutcome', data: { line: lineOf(call) } });
     }
-    if (sourceCode.text.includes('keepLease'))
+    if (file.project.passes(file.path, NAMES_KEEP_LEASE))
       for (const node of file.facts().calls.filter(keepsLeaseWithoutKey))
         report({ node, messageId: 'missingKey', data: {} });
     for (const made of newsWithList(sourceCode.ast)) {
