@@ -2,11 +2,13 @@
 import { FAILOVER_FACTORIES } from 'lockproof-engine/clients';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import { memoize } from '../../../semantic/memoize.ts';
+import { PROJECT } from '../../../semantic/reach.ts';
+import { libraryOf } from '../../../semantic/redis/clients.ts';
 import { batchOf } from '../../../semantic/redis/commands.ts';
 import { valuesOf } from '../../../semantic/resolution/definitions.ts';
 import { callersOf, referencesTo } from '../../../semantic/resolution/references.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
-import { nodesByName, nodesOfType, searchPrograms, trySearch } from '../../../semantic/sources.ts';
+import { commandAt, nodesByName, nodesOfType, searchPrograms, trySearch } from '../../../semantic/sources.ts';
 import {
   functionOf,
   isCallOf,
@@ -36,11 +38,15 @@ function listSources(node: Node): Node[] {
   return given.filter((argument) => typeof argument !== 'string');
 }
 
-/** Where the project makes a failover client. A container or a parameter may hand it to any command. */
-export const findFailoverClient = (from: Node): Node | undefined =>
-  FAILOVER_FACTORIES.flatMap((name) =>
-    searchPrograms(from, name).flatMap((program) => nodesByName(program).get(name) ?? []),
+/** Where the project makes a failover client. A container or a parameter may hand it to any command but one of another library. */
+export function findFailoverClient(call: Node): Node | undefined {
+  const receiver = commandAt(call)?.receiver;
+  const library = receiver && libraryOf(receiver, PROJECT);
+  if (library && library !== 'node-redis') return undefined;
+  return FAILOVER_FACTORIES.flatMap((name) =>
+    searchPrograms(call, name).flatMap((program) => nodesByName(program).get(name) ?? []),
   )[0];
+}
 
 /** False only for a chain of names that are set once. A call or a getter may yield a new client after a reconnection. */
 export function mayBeReplaced(client: Node): boolean {

@@ -2,13 +2,16 @@
 import { ancestorsOf, isLoop } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.ts';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
+import { memoize } from '../../../semantic/memoize.ts';
 import { PROJECT } from '../../../semantic/reach.ts';
 import { valuesOf } from '../../../semantic/resolution/definitions.ts';
-import { isUncalledParameter } from '../../../semantic/resolution/references.ts';
+import { callersOf } from '../../../semantic/resolution/references.ts';
 import { soleValueOf } from '../../../semantic/resolution/values.ts';
 import { commandAt, fileOf, nodesOfType, spanOf } from '../../../semantic/sources.ts';
 import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
 import { functionOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import { invocationOf } from '../../../semantic/syntax/functions.ts';
+import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.ts';
 import { hasType } from '../../../semantic/types/infer.ts';
 import type { Node, Span } from '../../../support/types.ts';
 import type { OpenFile } from '../../interfaces.ts';
@@ -36,8 +39,17 @@ export const listDoubtfulTtls = (file: OpenFile, edits: readonly Span[]): Object
     .flatMap((at) => (isPositive(at) ? [] : { at }));
 
 /** False for a TTL that may be missing, such as one from a request. EXPIRE refuses that, but `null * 1000` deletes the key. */
-export const isShownTtl = (ttl: Node): boolean =>
-  hasType(ttl, 'number') || isPositive(ttl) || isUncalledParameter(ttl);
+export const isShownTtl: (ttl: Node) => boolean = memoize((ttl: Node) => {
+  if (hasType(ttl, 'number') || isPositive(ttl)) return true;
+  const input = inputOf(ttl);
+  if (!input) return false;
+  const { calls, passedOn, possible, unreadable } = callersOf(input.fn);
+  if (passedOn.length > 0 || unreadable) return false;
+  return [...calls, ...possible.map(invocationOf)].every((call) => {
+    const argument = call ? argumentFor(input, call) : 'hidden';
+    return typeof argument !== 'string' && isShownTtl(argument);
+  });
+}, true);
 
 const MAX_DEPTH = 8;
 const KEEPS_SIGN = /^(?:Math\.(?:ceil|min)|Number|String|parseInt|Number\.parseInt)$/;
