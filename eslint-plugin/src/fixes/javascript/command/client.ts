@@ -54,7 +54,8 @@ import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.ts';
 import { operandText } from '../text/edits.ts';
 import { namesSameAt } from '../text/names.ts';
 import { isOfOtherClient, listCustomSettings } from './custom-client.ts';
-import { isOpaqueProxy, replacesSending } from './proxy.ts';
+import { isOpaqueProxy } from './proxy.ts';
+import { replacesSending } from './send-override.ts';
 import { listOtherTargets } from '../wrapper/implementations.ts';
 import { listDeclaredTypes } from '../wrapper/family.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Whether a proxy around a client, or an override within it, treats every command alike. A fix sends EVAL where the code sent DEL, so a proxy that prefixes
+ * Whether a proxy around a client treats every command alike. A fix sends EVAL where the code sent DEL, so a proxy that prefixes
  * the keys of some commands would send the release to another key.
  *
  *     get: (_, name) => connect()[name]                                    forwards
@@ -12,22 +12,14 @@ import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
 import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.ts';
 import { logCallAround } from '../../../semantic/flow/trace.ts';
+import { memoize } from '../../../semantic/memoize.ts';
 import { isEmptyValue, targetOf, type Definition } from '../../../semantic/resolution/definitions.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
-import { hasNodeOfType, nodesByName, nodesOfType, searchPrograms } from '../../../semantic/sources.ts';
-import {
-  calledOn,
-  calleeName,
-  classOf,
-  isCallOf,
-  isWriteTarget,
-  stringValue,
-  wrapped,
-} from '../../../semantic/syntax/ast.ts';
+import { hasNodeOfType, nodesOfType } from '../../../semantic/sources.ts';
+import { calledOn, calleeName, isCallOf, stringValue, wrapped } from '../../../semantic/syntax/ast.ts';
 import { parametersOf, patternOf, resultsOf } from '../../../semantic/syntax/functions.ts';
 import { readsOfName } from '../../../semantic/syntax/variables.ts';
-import type { FunctionNode, Node } from '../../../support/types.ts';
-import { matching } from '../../../workspace/text-facts.ts';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
 
 /** True for a `new Proxy(…)` whose `get` trap is not shown to forward every command as it is. */
 export function isOpaqueProxy({ node }: Definition): boolean {
@@ -68,37 +60,51 @@ function tellsNoCommand(name: Node): boolean {
 }
 
 /** True for what a trap returns if that is the client's member, bound or in a function that only calls it. */
-function isMemberAsItIs(result: Node): boolean {
+const isMemberAsItIs: (result: Node) => boolean = memoize((result: Node) => {
   const node = resolve(result);
-  if (node.type === 'ConditionalExpression') return [node.consequent, node.alternate].every(isMemberAsItIs);
+  if (node.type === 'ConditionalExpression')
+    return isMemberAsItIs(node.consequent) && isMemberAsItIs(node.alternate);
   if (isFunction(node)) return resultsOf(node).every((reply) => isCallOfMember(reply, node));
   if (node.type !== 'CallExpression') return node.type === 'MemberExpression' || isEmptyValue(node);
   const bound = calleeName(node) === 'bind' && node.arguments.length === 1 && calledOn(node);
   return bound ? isMemberAsItIs(bound) : qualifiedNameOf(node.callee) === 'Reflect.get';
-}
+}, false);
 
-/** True for a call that gets the function's `...args` and nothing else, also once a connection is ready. */
-function isCallOfMember(reply: Node, fn: FunctionNode): boolean {
-  const call = resolve(reply);
-  if (call.type === 'AwaitExpression') return isCallOfMember(call.argument, fn);
-  if (call.type !== 'CallExpression') return false;
+/** True for a call of the member that gets the function's `...args` and nothing else, also once a connection is ready. */
+const isCallOfMember: (reply: Node, fn: FunctionNode) => boolean = memoize(
+  (reply: Node, fn: FunctionNode) => {
+    const call = resolve(reply);
+    if (call.type === 'AwaitExpression') return isCallOfMember(call.argument, fn);
+    if (call.type !== 'CallExpression') return false;
+    const [first, second] = call.arguments;
+    if (calleeName(call) === 'then' && first && isFunction(first) && !second)
+      return resultsOf(first).every((inner) => isCallOfMember(inner, fn));
+    const [member, list] = splitForwarding(call);
+    const [rest] = fn.params;
+    return (
+      !!member &&
+      !!list &&
+      isSelectedMember(member) &&
+      rest?.type === 'RestElement' &&
+      readsOfName(rest.argument).every((read) => wrapped(read) === list || logCallAround(read))
+    );
+  },
+  false,
+);
+
+/** The function and the list of `f(...list)`, `f.apply(client, list)` or `Reflect.apply(f, client, list)`. */
+function splitForwarding(call: CallExpression): [member?: Node | null, list?: Node | undefined] {
   const [first, second] = call.arguments;
-  if (calleeName(call) === 'then' && first && isFunction(first) && !second)
-    return resultsOf(first).every((inner) => isCallOfMember(inner, fn));
-  const [rest] = fn.params;
-  const spread = first?.type === 'SpreadElement' && !second ? first.argument : undefined;
-  const list = isCallOf(call, ['apply']) ? call.arguments.at(-1) : spread;
-  return (
-    rest?.type === 'RestElement' &&
-    readsOfName(rest.argument).every((read) => wrapped(read) === list || logCallAround(read)) &&
-    !!list
-  );
+  if (isCallOf(call, ['apply']))
+    return [
+      qualifiedNameOf(call.callee) === 'Reflect.apply' ? (first ?? null) : calledOn(call),
+      call.arguments.at(-1),
+    ];
+  return first?.type === 'SpreadElement' && !second ? [call.callee, first.argument] : [];
 }
 
-const MAY_REPLACE_SENDING = matching(/\bsuper\.sendCommand\(|\.sendCommand =[^=]/);
-
-/** True if the project overrides the method through which a client sends each command. */
-export const replacesSending = (from: Node): boolean =>
-  searchPrograms(from, 'sendCommand', MAY_REPLACE_SENDING)
-    .flatMap((program) => nodesByName(program).get('sendCommand') ?? [])
-    .some((node) => (node.type === 'MethodDefinition' ? !!classOf(node)?.superClass : isWriteTarget(node)));
+/** A member with a fixed name, such as `helpers.scoped`, is the project's own function. */
+function isSelectedMember(callee: Node): boolean {
+  const node = resolve(callee);
+  return node.type === 'MemberExpression' ? node.computed : isMemberAsItIs(node);
+}

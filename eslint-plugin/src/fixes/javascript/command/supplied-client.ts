@@ -14,7 +14,8 @@ import {
   STORES,
   UNSUPPORTED_CLIENTS,
 } from 'lockproof-engine/clients';
-import { isFunction, isOfType, propertyName } from 'lockproof-engine/syntax';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { isFloating } from '../../../project/description/errors.ts';
 import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
 import { suitsRuntime } from '../../../project/description/uses/key-operands.ts';
 import { DISPATCH } from '../../../semantic/reach.ts';
@@ -22,7 +23,7 @@ import { valuesOf } from '../../../semantic/resolution/definitions.ts';
 import { callersOf } from '../../../semantic/resolution/references.ts';
 import { importOf, resolve } from '../../../semantic/resolution/values.ts';
 import { fileOf, nodesByName, searchPrograms, trySearch } from '../../../semantic/sources.ts';
-import { calleeName, classOf, isWriteTarget, rootOf, unwrap, wrapped } from '../../../semantic/syntax/ast.ts';
+import { calleeName, classOf, isWriteTarget, rootOf, unwrap } from '../../../semantic/syntax/ast.ts';
 import { asParameter, listChain } from '../../../semantic/syntax/functions.ts';
 import { variableNamesIn } from '../../../semantic/syntax/variables.ts';
 import { annotationOf } from '../../../semantic/types/type-annotations.ts';
@@ -48,8 +49,7 @@ export function suitsSuppliedClient({ call, command, key }: JavaScriptUse): bool
   const { receiver, op } = command;
   if (!receiver || call !== command.call || (op !== 'del' && op !== 'script')) return false;
   if (channelOf(command).library || !suitsRuntime(key)) return false;
-  const end = listChain(call).at(-1) ?? call;
-  if (isOfType(wrapped(end).parent ?? end, 'ExpressionStatement', 'UnaryExpression')) return false;
+  if (isFloating(listChain(call).at(-1) ?? call)) return false;
   const client = unwrap(receiver);
   return (
     NAMES_CLIENT.test(propertyName(client) ?? '') &&

@@ -4,7 +4,7 @@ import { contains, isOfType } from 'lockproof-engine/syntax';
 import { mayBeList, suitsRuntime } from '../../../../project/description/uses/key-operands.ts';
 import type { Site } from '../../../../project/description/sites/index.ts';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
-import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/syntax/ast.ts';
+import { calleeName, functionOf, isOptionalChain } from '../../../../semantic/syntax/ast.ts';
 import { replyNode } from '../../../../semantic/redis/commands.ts';
 import { skipsKeyPrefix } from '../../../../semantic/redis/key-prefix.ts';
 import { listEffects } from '../../../../semantic/effects/index.ts';
@@ -131,9 +131,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
  */
 function hasRacingHandler(call: CallExpression): boolean {
   const end = listChain(call).at(-1) ?? call;
-  const { parent } = wrapped(end);
-  const isUnawaited = parent?.type === 'ExpressionStatement' || parent?.type === 'UnaryExpression';
-  return isUnawaited && listEffects(end).some((effect) => functionOf(effect) !== functionOf(call));
+  return isFloating(end) && listEffects(end).some((effect) => functionOf(effect) !== functionOf(call));
 }
 
 /** The script of a release. */
