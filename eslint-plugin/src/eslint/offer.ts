@@ -35,6 +35,8 @@ const isAboutOwnership = (messageId: string): boolean =>
 /** True if a plan for another finding of the lock rewrites this one's code too, or has refused a finding of its kind. */
 function answers({ messageId, fixes: [best] }: Planned, request: FixRequest): boolean {
   if (!best || best.kind === 'declined') return messageId === request.messageId;
+  // A new token may only change the declaration of the value, and not the acquire that is reported.
+  if (best.id === 'ownToken' && isTokenDefect(request.messageId)) return true;
   const [start, end] = request.node.range;
   return (
     [messageId, request.messageId].every(isAboutOwnership) &&
