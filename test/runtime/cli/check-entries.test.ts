@@ -51,8 +51,15 @@ test('each harm follows the code of its own fault, and a separate EXPIRE is show
 describe('a release that has a fix only once its acquire has NX', () => {
   const GET_THEN_SET = `if (await redis.exists('sweep:lock')) return;
   await redis.set('sweep:lock', 'on', 'EX', 90);
-  await work();
-  await redis.del('sweep:lock');`;
+  try { await work(); } finally { await redis.del('sweep:lock'); }`;
+
+  test('shares that entry also if a missing finally is listed between them', async () => {
+    const { stdout } = await check(withJob(GET_THEN_SET.replace(/try \{(.*)\} finally \{(.*)\}/, '$1\n$2')));
+    expect(listHeaders(stdout)).toEqual([
+      expect.stringContaining('no-unchecked-acquire'),
+      expect.stringContaining('require-release'),
+    ]);
+  });
 
   test('shares the entry and the fix of the acquire, also in a cached run', async () => {
     const folder = withJob(GET_THEN_SET);

@@ -19,9 +19,12 @@ async function joinByFix(defects: readonly Defect<ReportedFinding>[], { analyzer
   };
   const entries: Entry[] = [];
   for (const defect of defects) {
-    const index = entries.findLastIndex(({ locks }) => locks.some((lock) => defect.locks.includes(lock)));
+    const index = entries.findLastIndex(
+      ({ locks, findings }) =>
+        locks.some((lock) => defect.locks.includes(lock)) && mayJoin(findings[0], defect.findings[0]),
+    );
     const other = entries[index];
-    const result = other && mayJoin(other.findings[0], defect.findings[0]) && (await resultOf(defect));
+    const result = other && (await resultOf(defect));
     if (other && result && result === (await resultOf(other)))
       entries[index] = { ...other, findings: [...other.findings, ...defect.findings] };
     else entries.push({ ...defect, repair: null });
