@@ -105,7 +105,8 @@ function callReturned(
   const fn = step.returned === null ? self : propertyOf(self, step.returned, scope);
   // A factory that sent no command may have run long ago, and other requests may have changed its closure since.
   if (fn.kind === 'function' && server.commands.length === 0) widenClosure(fn);
-  return callValue(fn, self, [], program, scope, { fromOutside: true });
+  // A function is not its own `this`, or `work.call(this)` would hand it to the work, which could call it again.
+  return callValue(fn, fn === self ? UNDEFINED : self, [], program, scope, { fromOutside: true });
 }
 
 /** Runs a step and awaits its result. */

@@ -76,6 +76,15 @@ test("a helper that adds its process's id to the key is reported, and its caller
 });
 
 expectReports('no-nested-acquire', {
+  'a wrapper that passes its own this to the work': `
+    export function alone(method) {
+      return function (...args) {
+        return locked('job:lock:' + method.name, 8000, () => method.call(this, ...args));
+      };
+    }
+    export const exclusive = (name, work) => async function (...args) {
+      return await locked('task:lock:' + name, 8000, async () => await work.apply(this, args));
+    };`,
   'through a function': `
     const charge = () => locked(key, 8000, () => wallets.charge(id));
     await locked(key, 8000, async () => {
