@@ -21,7 +21,7 @@ const ALONE = [
   'test/{init-from-clone,readme}.test.ts',
   'test/eslint-plugin/project/command-line.long.test.ts',
   'test/extension/{fix-many,install-runtime,planning}.long.test.ts',
-  'test/runtime/cli/configured-baseline.long.test.ts',
+  'test/eslint-plugin/cli/configured-baseline.long.test.ts',
 ];
 /** The slowest files, which run only with `LONG=1` or `FULL=1`. */
 const LONG = 'test/**/*.long.test.ts';

@@ -1,5 +1,6 @@
 /** The layers of `src/`, top first. A folder imports only those below it, types included. */
 const LAYERS = [
+  'cli',
   'eslint',
   'api',
   'languages',
@@ -62,6 +63,13 @@ module.exports = {
       severity: 'error',
       from: { path: '^eslint-plugin/src/[^/]+/', pathNot: inFolders(LAYERS) },
       to: {},
+    },
+    {
+      name: 'shared-cli-imports-analyser',
+      comment: 'The runtime bundles this folder for its own commands.',
+      severity: 'error',
+      from: { path: inFolders(['cli/shared']) },
+      to: { pathNot: inFolders(['cli/shared', 'support']) },
     },
     ...PROJECT_PARTS.map((part, index) => ({
       name: `project-${part}-imports-higher-part`,

@@ -33,13 +33,33 @@ await build({
   entryPoints: {
     plugin: 'dist/index.js',
     gate: 'dist/workspace/prefilter.js',
-    project: 'dist/api/index.js',
     text: 'dist/support/text.js',
     go: 'dist/languages/go/ready.js',
     java: 'dist/languages/java/ready.js',
     python: 'dist/languages/python/ready.js',
   },
 });
+
+// The command line shares the analyser with `project.js`. Each of its commands is a chunk, which loads when it runs.
+const cli = await build({
+  ...options,
+  entryPoints: {
+    project: 'dist/api/index.js',
+    cli: 'dist/cli/main.js',
+    'check-worker': 'dist/cli/check/worker.js',
+  },
+  splitting: true,
+  chunkNames: 'chunk-[hash]',
+  metafile: true,
+  // Its build for Node is CommonJS, whose `require` of built-in modules fails in this bundle.
+  alias: {
+    yaml: createRequire(import.meta.url)
+      .resolve('yaml/package.json')
+      .replace(/package\.json$/, 'browser'),
+  },
+});
+// `explain` and `report` read the code examples of the other languages.
+await copyFile(`${import.meta.dirname}/../docs/languages.md`, `${import.meta.dirname}/dist/languages.md`);
 
 // What reads other languages, with tree-sitter.
 await build({ ...options, entryPoints: { languages: 'dist/languages/index.js' } });
@@ -70,8 +90,8 @@ const { metafile } = await build({
     },
   ],
 });
-const bundled = Object.keys(metafile.inputs).map(
-  (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)[0],
+const bundled = Object.keys({ ...metafile.inputs, ...cli.metafile.inputs }).flatMap(
+  (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [],
 );
 let licences = '';
 for (const path of new Set(bundled)) {

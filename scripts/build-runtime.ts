@@ -1,7 +1,6 @@
 /** Runs after tsc: minifies the library and bundles the CLI, so that the package has no dependencies. */
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, relative, resolve, sep } from 'node:path';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 
 const root = join(import.meta.dirname, '../runtime');
@@ -123,7 +122,7 @@ async function bundleCli(): Promise<void> {
   rmSync(outdir, { recursive: true, force: true });
   const { metafile } = await build({
     ...SHARED,
-    entryPoints: { main: 'src/cli/main.ts', worker: 'src/cli/check/worker.ts' },
+    entryPoints: { main: 'src/cli/main.ts' },
     outdir,
     bundle: true,
     splitting: true,
@@ -132,13 +131,9 @@ async function bundleCli(): Promise<void> {
     target: 'node20',
     minifySyntax: true,
     metafile: true,
-    // Its build for Node is CommonJS, whose `require` of built-in modules fails in this bundle.
-    alias: { yaml: join(dirname(createRequire(import.meta.url).resolve('yaml/package.json')), 'browser') },
     plugins: [externalLibrary],
   });
   writeFileSync(join(outdir, 'THIRD-PARTY-LICENSES.txt'), collectLicenses(metafile));
-  // `explain` and `report` read the code examples of the other languages.
-  cpSync(join(root, '../docs/languages.md'), join(outdir, 'languages.md'));
 }
 
 // Node detects the exports of a CommonJS module only in the syntax that tsc emits, so that syntax stays.

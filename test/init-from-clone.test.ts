@@ -4,13 +4,13 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { localize } from 'eslint-plugin-lockproof/text';
 import { afterEach, expect, test, vi } from 'vitest';
-import { chooseManager } from '../runtime/src/cli/install/choose-manager.ts';
-import { CHOSEN_MANAGER, managerOf } from '../runtime/src/cli/project.ts';
+import { chooseManager } from '../eslint-plugin/src/cli/install/choose-manager.ts';
+import { CHOSEN_MANAGER, managerOf } from '../eslint-plugin/src/cli/shared/project.ts';
 import { installTarballs } from '../scripts/init/install.ts';
 import { findOldEslint, planManifests, readTarget } from '../scripts/init/manifests.ts';
 import { catalog } from '../scripts/init/texts.ts';
 import { INIT, root } from './full/support.ts';
-import { project } from './runtime/cli/project.ts';
+import { project } from './eslint-plugin/cli/project.ts';
 import { INSTALL, installFakePnpm } from './support/fake-pnpm.ts';
 
 const PLUGIN = 'eslint-plugin-lockproof';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MIN_NODE_MAJOR } from '../eslint-plugin/src/support/node-version.ts';
 import { fixProject, manifest, type Files } from './eslint-plugin/fixes/fix-project.ts';
-import { lockproofHere } from './runtime/cli/lockproof.ts';
-import { project, WRONG } from './runtime/cli/project.ts';
+import { lockproofHere } from './eslint-plugin/cli/lockproof.ts';
+import { project, WRONG } from './eslint-plugin/cli/project.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const OLDER = MIN_NODE_MAJOR - 1;

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
-import { newConfig } from '../runtime/src/cli/init/flat.ts';
-import { wrapped } from '../runtime/src/cli/terminal.ts';
+import { newConfig } from '../eslint-plugin/src/cli/init/flat.ts';
+import { wrapped } from '../eslint-plugin/src/cli/shared/terminal.ts';
 import { applyDiff } from './eslint-plugin/pages/diff.ts';
-import { LINTER, project } from './runtime/cli/project.ts';
+import { LINTER, project } from './eslint-plugin/cli/project.ts';
 import { readMarkdown } from './support/markdown.ts';
 
 const root = join(import.meta.dirname, '..');

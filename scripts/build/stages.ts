@@ -27,8 +27,8 @@ const TOOLS = [
   'package-lock.json',
   'node_modules/.package-lock.json',
 ];
-const PLUGIN = [...TOOLS, 'eslint-plugin'];
-const RUNTIME = [...PLUGIN, 'runtime', 'docs'];
+const PLUGIN = [...TOOLS, 'eslint-plugin', 'docs'];
+const RUNTIME = [...PLUGIN, 'runtime'];
 
 const SHOP = 'examples/order-inventory';
 const { references } = readJson('tsconfig.build.json') as { references: { path: string }[] };

@@ -1,7 +1,7 @@
 /** `npm run` hands down the clone's settings and programs, which the project's package manager must not take for its own. */
 import { execSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
-import { ancestorsOf } from '../../runtime/src/cli/paths.ts';
+import { ancestorsOf } from '../../eslint-plugin/src/cli/shared/paths.ts';
 
 const OF_THIS_RUN = /^npm_(?!config_)|^npm_config_(?:local_prefix|loglevel|user_agent)$|^INIT_CWD$/;
 /** The settings that tell npm where its other settings are. */

@@ -2,18 +2,17 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Problem } from '../../runtime/src/cli/command.ts';
-import { messageOf } from '../../runtime/src/cli/errors.ts';
-import { Changes } from '../../runtime/src/cli/install/changes.ts';
-import { runCommand } from '../../runtime/src/cli/install/command.ts';
-import { runInstall, type InstallOptions } from '../../runtime/src/cli/install/run-install.ts';
-import { listTarballFolders, placeTarball } from '../../runtime/src/cli/install/tarball.ts';
-import { version } from '../../runtime/src/cli/installation.ts';
-import { isPublished, listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.ts';
-import { findRepository } from '../../runtime/src/cli/paths.ts';
-import { PLUGIN } from '../../runtime/src/cli/plugin.ts';
-import { installingAll, listManagerFiles, managerOf } from '../../runtime/src/cli/project.ts';
-import { replaceFile } from '../../runtime/src/cli/replace-files.ts';
+import { Problem } from '../../eslint-plugin/src/cli/shared/command.ts';
+import { messageOf } from '../../eslint-plugin/src/cli/shared/errors.ts';
+import { Changes } from '../../eslint-plugin/src/cli/install/changes.ts';
+import { runCommand } from '../../eslint-plugin/src/cli/install/command.ts';
+import { runInstall, type InstallOptions } from '../../eslint-plugin/src/cli/install/run-install.ts';
+import { listTarballFolders, placeTarball } from '../../eslint-plugin/src/cli/install/tarball.ts';
+import { NAME as PLUGIN, VERSION } from '../../eslint-plugin/src/support/version.ts';
+import { isPublished, listTarballs, RUNTIME } from '../../eslint-plugin/src/cli/shared/manifest.ts';
+import { findRepository } from '../../eslint-plugin/src/cli/shared/paths.ts';
+import { installingAll, listManagerFiles, managerOf } from '../../eslint-plugin/src/cli/shared/project.ts';
+import { replaceFile } from '../../eslint-plugin/src/cli/shared/replace-files.ts';
 import { listManifestsBelow, planManifests, type Tarballs, type Target } from './manifests.ts';
 import type { Texts } from './texts.ts';
 
@@ -50,7 +49,7 @@ export async function installTarballs(target: Target, packed: Tarballs, options:
       changes.appendLine(join(placed[RUNTIME], '../.npmignore'), '*lockproof*.tgz');
     for (const { path, after } of planManifests(target, placed))
       changes.writeManifest(path, after, [RUNTIME, PLUGIN, 'eslint']);
-    await runInstall(manifest, version, { ...options, changes, cwd: root });
+    await runInstall(manifest, VERSION, { ...options, changes, cwd: root });
   } catch (error) {
     const stuck = changes.undo();
     await restorePackages();

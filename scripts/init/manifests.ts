@@ -1,9 +1,9 @@
 /** Plans the edits of `package.json` that make a project depend on Lockproof's tarballs. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { readEslintVersion } from '../../runtime/src/cli/eslint.ts';
-import type { TextChange } from '../../runtime/src/cli/init/edits.ts';
-import { hasLintSetup, listEslintConfigs, listFolders } from '../../runtime/src/cli/init/linters.ts';
+import { readEslintVersion } from '../../eslint-plugin/src/cli/eslint.ts';
+import type { TextChange } from '../../eslint-plugin/src/cli/init/edits.ts';
+import { hasLintSetup, listEslintConfigs, listFolders } from '../../eslint-plugin/src/cli/init/linters.ts';
 import {
   addRuntime,
   isPublished,
@@ -11,10 +11,10 @@ import {
   readSpec,
   RUNTIME,
   setDependency,
-} from '../../runtime/src/cli/manifest.ts';
-import { ancestorsOf, relativePath } from '../../runtime/src/cli/paths.ts';
-import { PLUGIN } from '../../runtime/src/cli/plugin.ts';
-import { findInstallRoot } from '../../runtime/src/cli/project.ts';
+} from '../../eslint-plugin/src/cli/shared/manifest.ts';
+import { ancestorsOf, relativePath } from '../../eslint-plugin/src/cli/shared/paths.ts';
+import { NAME as PLUGIN } from '../../eslint-plugin/src/support/version.ts';
+import { findInstallRoot } from '../../eslint-plugin/src/cli/shared/project.ts';
 
 /** For a project without a linter. It runs on each Node that Lockproof supports, whereas a dependency of ESLint 10 needs 22.18. */
 const ESLINT_RANGE = '^9.0.0';

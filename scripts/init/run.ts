@@ -4,23 +4,33 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { languageOf, localize } from 'eslint-plugin-lockproof/text';
-import { COMMON, EXIT, limitArguments, Problem, readArguments } from '../../runtime/src/cli/command.ts';
-import { messageOf } from '../../runtime/src/cli/errors.ts';
-import { showChanges } from '../../runtime/src/cli/init/edits.ts';
-import { chooseManager } from '../../runtime/src/cli/install/choose-manager.ts';
-import { findManagerObstacle } from '../../runtime/src/cli/install/manager.ts';
-import { tarballPathIn } from '../../runtime/src/cli/install/tarball.ts';
-import { version } from '../../runtime/src/cli/installation.ts';
-import { quote } from '../../runtime/src/cli/invocation.ts';
-import { findDeclaredRuntime, isPublished, listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.ts';
-import { readOrEmpty, relativePath } from '../../runtime/src/cli/paths.ts';
-import { PLUGIN } from '../../runtime/src/cli/plugin.ts';
-import { installingAll, runningLockproof } from '../../runtime/src/cli/project.ts';
-import { selectTexts } from '../../runtime/src/cli/run.ts';
-import { exitCodeFor, STOP_SIGNALS, type StopSignal } from '../../runtime/src/cli/signals.ts';
-import { Terminal } from '../../runtime/src/cli/terminal.ts';
-import { textsFor } from '../../runtime/src/cli/texts/index.ts';
+import { localize } from '../../eslint-plugin/src/support/text.ts';
+import {
+  COMMON,
+  EXIT,
+  limitArguments,
+  Problem,
+  readArguments,
+} from '../../eslint-plugin/src/cli/shared/command.ts';
+import { messageOf } from '../../eslint-plugin/src/cli/shared/errors.ts';
+import { showChanges } from '../../eslint-plugin/src/cli/init/edits.ts';
+import { chooseManager } from '../../eslint-plugin/src/cli/install/choose-manager.ts';
+import { findManagerObstacle } from '../../eslint-plugin/src/cli/install/manager.ts';
+import { tarballPathIn } from '../../eslint-plugin/src/cli/install/tarball.ts';
+import { NAME as PLUGIN, VERSION } from '../../eslint-plugin/src/support/version.ts';
+import { quote } from '../../eslint-plugin/src/cli/shared/invocation.ts';
+import {
+  findDeclaredRuntime,
+  isPublished,
+  listTarballs,
+  RUNTIME,
+} from '../../eslint-plugin/src/cli/shared/manifest.ts';
+import { readOrEmpty, relativePath } from '../../eslint-plugin/src/cli/shared/paths.ts';
+import { installingAll, runningLockproof } from '../../eslint-plugin/src/cli/shared/project.ts';
+import { selectLanguage } from '../../eslint-plugin/src/cli/shared/run.ts';
+import { exitCodeFor, STOP_SIGNALS, type StopSignal } from '../../eslint-plugin/src/cli/shared/signals.ts';
+import { Terminal } from '../../eslint-plugin/src/cli/shared/terminal.ts';
+import { TEXTS } from '../../eslint-plugin/src/cli/texts.ts';
 import { packTarball } from '../package/tarball.ts';
 import { restoreShellEnvironment } from './environment.ts';
 import { installTarballs, rankFolders } from './install.ts';
@@ -41,8 +51,9 @@ let received: StopSignal | null = null;
 let stopStep: ((signal: StopSignal) => void) | null = null;
 
 async function init(args: readonly string[]): Promise<void> {
-  const common = selectTexts(args, textsFor(process.env));
-  const texts = localize(catalog, languageOf(common.language));
+  const language = selectLanguage(args);
+  const common = TEXTS[language];
+  const texts = localize(catalog, language);
   const { paths, values } = readArguments(args, FLAGS, common);
   if (values.help) {
     terminal.say(texts.usage);
@@ -96,7 +107,7 @@ function showPlan(target: Target, packed: Tarballs | null, setUp: string, texts:
   const { root, manifest, isUpgrade } = target;
   const [folder = ''] = rankFolders(target);
   const pathOf = (name: keyof Tarballs): string =>
-    packed ? tarballPathIn(join(root, folder), packed[name]) : join(root, folder, `${name}-${version}.tgz`);
+    packed ? tarballPathIn(join(root, folder), packed[name]) : join(root, folder, `${name}-${VERSION}.tgz`);
   terminal.say(texts.plan(root, folder, installingAll(root), setUp));
   showChanges(planManifests(target, { [RUNTIME]: pathOf(RUNTIME), [PLUGIN]: pathOf(PLUGIN) }), terminal);
   if (!isUpgrade && isPublished(manifest))

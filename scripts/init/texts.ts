@@ -1,7 +1,7 @@
 /** The messages of `npm run init`. */
 import { join } from 'node:path';
-import { message, type Localized } from 'eslint-plugin-lockproof/text';
-import { INSTALL_TEXTS } from '../../runtime/src/cli/install/texts.ts';
+import { message, type Localized } from '../../eslint-plugin/src/support/text.ts';
+import { INSTALL_TEXTS } from '../../eslint-plugin/src/cli/install/texts.ts';
 
 export const catalog = {
   ...INSTALL_TEXTS,

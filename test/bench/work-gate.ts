@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { check } from '../runtime/cli/lockproof.ts';
+import { check } from '../eslint-plugin/cli/lockproof.ts';
 import { recordWork, sumWork } from '../support/work.ts';
 import { FIXTURES } from './work-fixtures.ts';
 

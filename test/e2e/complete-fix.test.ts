@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { createProject, type Project } from '../extension/support/project.ts';
 import { LOCK_SERVICE } from '../extension/support/samples.ts';
-import { lockproof } from '../runtime/cli/lockproof.ts';
+import { lockproof } from '../eslint-plugin/cli/lockproof.ts';
 import { ownVscode } from './workbench/vscode.ts';
 
 const vscode = await ownVscode();

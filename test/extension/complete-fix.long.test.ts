@@ -10,7 +10,7 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.ts';
-import { lockproof } from '../runtime/cli/lockproof.ts';
+import { lockproof } from '../eslint-plugin/cli/lockproof.ts';
 import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller, REDIS } from './support/samples.ts';
 import { createWorkspace, shareServer } from './support/workspace.ts';
 

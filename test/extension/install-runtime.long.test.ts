@@ -7,7 +7,7 @@ import { afterAll, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
 import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.ts';
 import { ADD_RUNTIME } from '../../extension/src/protocol/names.ts';
-import { isUncPath, listProgramPaths } from '../../runtime/src/cli/install/manager.ts';
+import { isUncPath, listProgramPaths } from '../../eslint-plugin/src/cli/install/manager.ts';
 import { until } from '../support/until.ts';
 import { repairedLock, wrongLock } from './support/project.ts';
 import { createWorkspace, shareServer } from './support/workspace.ts';

@@ -1,7 +1,7 @@
 /** `check --fix` in a project that a real Biome checks. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { project, WRONG } from '../runtime/cli/project.ts';
+import { project, WRONG } from '../eslint-plugin/cli/project.ts';
 import { install, root, run } from './support.ts';
 
 test('a file still passes `biome check` after its fix, unless the project is not trusted', async () => {

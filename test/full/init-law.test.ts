@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { project } from '../runtime/cli/project.ts';
+import { project } from '../eslint-plugin/cli/project.ts';
 import { INIT, install, root, run, writeProject } from './support.ts';
 
 const LOCK = `import { Redis } from 'ioredis';

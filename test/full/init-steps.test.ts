@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { project } from '../runtime/cli/project.ts';
+import { project } from '../eslint-plugin/cli/project.ts';
 import { INSTALL, installFakePnpm } from '../support/fake-pnpm.ts';
 import { INIT, root } from './support.ts';
 

@@ -3,8 +3,8 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { createService, expectRepairInProduction, npx } from '../runtime/cli/installed-service.ts';
-import { WRONG } from '../runtime/cli/project.ts';
+import { createService, expectRepairInProduction, npx } from '../eslint-plugin/cli/installed-service.ts';
+import { WRONG } from '../eslint-plugin/cli/project.ts';
 import { install, root, run } from './support.ts';
 
 const SLOW = { timeout: 900_000 };

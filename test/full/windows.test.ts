@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requireTools } from '../../scripts/setup/tools.mjs';
-import { WRONG } from '../runtime/cli/project.ts';
+import { WRONG } from '../eslint-plugin/cli/project.ts';
 import { install, pack, run, writeProject } from './support.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lockproof-windows-'));

@@ -10,7 +10,7 @@ import { afterAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { freePort } from '../../runtime/src/testing/redis-server.ts';
 import { requireTools } from '../../scripts/setup/tools.mjs';
-import { lockproof } from './cli/lockproof.ts';
+import { lockproof } from '../eslint-plugin/cli/lockproof.ts';
 
 requireTools({ commands: ['nutcracker'], apt: ['nutcracker'], brew: ['twemproxy'] });
 

@@ -1,11 +1,11 @@
 /** A shell script in place of pnpm, for the tests of `npm run init`. */
 import { chmodSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { version } from '../../runtime/src/cli/installation.ts';
-import { project } from '../runtime/cli/project.ts';
+import { VERSION } from '../../eslint-plugin/src/support/version.ts';
+import { project } from '../eslint-plugin/cli/project.ts';
 
 /** Leaves behind what pnpm's install does. */
-export const INSTALL = `mkdir -p node_modules/lockproof; echo '"${version}"' >node_modules/lockproof/package.json; echo lockproof >pnpm-lock.yaml`;
+export const INSTALL = `mkdir -p node_modules/lockproof; echo '"${VERSION}"' >node_modules/lockproof/package.json; echo lockproof >pnpm-lock.yaml`;
 
 /** Returns a PATH on which `pnpm` runs the script. */
 export function installFakePnpm(script: string): string {

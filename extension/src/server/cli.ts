@@ -1,2 +1,4 @@
 /** What the server shares with the command line. */
-export * from '../../../runtime/dist/esm/cli/internal.js';
+export * from '../../../eslint-plugin/src/cli/internal.ts';
+export { planTest } from '../../../runtime/src/cli/init-test/plan.ts';
+export { TEXTS as TOOL_TEXTS } from '../../../runtime/src/cli/texts.ts';

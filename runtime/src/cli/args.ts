@@ -1,6 +1,6 @@
 /** `--arg NAME=VALUE`: further arguments for the user's lock functions. */
-import { Problem } from './command.ts';
-import type { Texts } from './texts/index.ts';
+import { Problem } from './shared.ts';
+import type { Texts } from './texts.ts';
 
 export const ARG = { type: 'string', value: 'NAME=VALUE', multiple: true } as const;
 

@@ -1,101 +1,25 @@
-/** The `lockproof` process: clean-up, failed output and exit. */
-import { fstatSync, writeFileSync, writeSync } from 'node:fs';
-import { EXIT, type Life } from './command.ts';
-import { tryOrNull } from './errors.ts';
-import { run, selectTexts } from './run.ts';
-import { exitCodeFor, Signals } from './signals.ts';
-import { Terminal } from './terminal.ts';
-import { textsFor, type Texts } from './texts/index.ts';
+/** The program `lockproof`. It hands the commands that need the analyser to the plugin, and loads nothing else for them. */
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { isPluginCommand, splitArguments } from '../../../eslint-plugin/src/cli/shared/commands.ts';
+import { packageFolder } from './installation.ts';
 
-/** What a shell shows after SIGPIPE. */
-const CLOSED_PIPE_EXIT = 141;
-/** The reader has gone, as `| head` does. Sockets and Windows have codes of their own. */
-const CLOSED_PIPE_CODES = ['EPIPE', 'ECONNRESET', 'EOF'];
-
-const args = process.argv.slice(2);
-const cleanups: (() => unknown)[] = [];
-let isExiting = false;
-/** Set by a command that handles Ctrl-C itself. */
-let onStop: (() => void) | null = null;
-
-async function runCleanups(): Promise<void> {
-  for (let cleanup = cleanups.pop(); cleanup; cleanup = cleanups.pop()) {
+/** Prefers the project's plugin, so that `check` and ESLint agree. An install from git has the plugin in a sibling folder. */
+function findPlugin(args: readonly string[]): string | null {
+  // With this flag, no code of the project may run.
+  const project = args.some((arg) => arg.startsWith('--no-eslint-config')) ? [] : [process.cwd()];
+  for (const folder of [...project, join(packageFolder, '../eslint-plugin'), packageFolder]) {
     try {
-      await cleanup();
+      return createRequire(join(folder, 'here.js')).resolve('eslint-plugin-lockproof/cli');
     } catch {
-      // The server may be gone, and with it the state to clean up.
+      // The next folder may have it.
     }
   }
+  return null;
 }
 
-/** Mutes output and forces the exit: the user's Redis clients log errors when their server stops, and keep the process alive. */
-function exit(code: number): void {
-  if (isExiting) return;
-  isExiting = true;
-  process.stdout.write = process.stderr.write = () => true;
-  void runCleanups().finally(() => process.exit(code));
-}
-
-/** Bypasses the streams, which may have failed, and cannot be flushed during an exit. */
-function printLastError(describe: (texts: Texts) => string): void {
-  const usual = textsFor(process.env);
-  const texts = tryOrNull(() => selectTexts(args, usual)) ?? usual;
-  tryOrNull(() => writeSync(process.stderr.fd, `lockproof: ${describe(texts)}\n`));
-}
-
-const signals = new Signals((signal) => {
-  if (onStop) onStop();
-  else exit(exitCodeFor(signal));
-});
-
-const life: Life = {
-  atEnd(cleanup) {
-    signals.hold();
-    cleanups.push(cleanup);
-  },
-  untilStopped() {
-    signals.hold();
-    return new Promise((resolve) => (onStop = resolve));
-  },
-  async withSignalsDeferred(work, undo = () => undefined) {
-    life.atEnd(undo);
-    try {
-      return await work();
-    } finally {
-      if (cleanups.includes(undo)) cleanups.splice(cleanups.indexOf(undo), 1);
-      await signals.release();
-    }
-  },
-};
-
-for (const stream of [process.stdout, process.stderr]) {
-  stream.on('error', ({ code = '', message }: NodeJS.ErrnoException) => {
-    const isClosed = CLOSED_PIPE_CODES.includes(code);
-    if (!isClosed && !isExiting) printLastError((texts) => texts.outputFailed(message));
-    exit(isClosed ? CLOSED_PIPE_EXIT : EXIT.failed);
-  });
-}
-// Node ignores a short write to a file, so a disk that fills up during the last write would cut the output off without an error.
-// Without `bigint`, the result for a pipe stays in a buffer that Node's module loader reads, which then stops resolving symbolic links.
-if (tryOrNull(() => fstatSync(process.stdout.fd, { bigint: true }).isFile()))
-  process.stdout._write = (chunk: Buffer, _encoding, done) => {
-    try {
-      writeFileSync(process.stdout.fd, chunk);
-    } catch (error) {
-      done(error as Error);
-      return;
-    }
-    done();
-  };
-
-// Project code that a command loads, such as an ESLint configuration, may call `process.exit(0)` or await forever.
-process.on('exit', () => {
-  if (isExiting) return;
-  printLastError((texts) => texts.endedEarly);
-  process.exitCode = EXIT.failed;
-});
-
-const terminal = new Terminal(args.includes('--json'));
-const code = await run(args, terminal, life);
-await terminal.flush();
-exit(code);
+const args = process.argv.slice(2);
+const plugin = isPluginCommand(splitArguments(args).name) ? findPlugin(args) : null;
+if (plugin === null) await (await import('./run.ts')).main();
+else await import(pathToFileURL(plugin).href);

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ESLINT } from '../../runtime/cli/lockproof.ts';
-import { LINTER, project, WRONG } from '../../runtime/cli/project.ts';
+import { ESLINT } from '../cli/lockproof.ts';
+import { LINTER, project, WRONG } from '../cli/project.ts';
 
 const CONFIG = `import { subscribe } from 'node:diagnostics_channel';
 import plugin from 'eslint-plugin-lockproof';

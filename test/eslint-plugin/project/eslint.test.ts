@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { MUTEX, mutexCaller } from '../../extension/support/samples.ts';
-import { ESLINT, ORDERED_ENV } from '../../runtime/cli/lockproof.ts';
+import { ESLINT, ORDERED_ENV } from '../cli/lockproof.ts';
 import { lint, root as repository, type LintOptions } from '../lint.ts';
 import { plugin } from '../plugin.ts';
 import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';

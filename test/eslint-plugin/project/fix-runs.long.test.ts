@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ESLINT, ORDERED_ENV } from '../../runtime/cli/lockproof.ts';
-import { LINTER, project } from '../../runtime/cli/project.ts';
+import { ESLINT, ORDERED_ENV } from '../cli/lockproof.ts';
+import { LINTER, project } from '../cli/project.ts';
 import { fixProject, manifest } from '../fixes/fix-project.ts';
 import { readCase } from '../fixes/golden/case-file.ts';
 

@@ -1,6 +1,6 @@
 /** A fault that lies wholly in a helper is reported there, once. One that its author has decided on is left to `strict`. */
 import { describe, expect, test } from 'vitest';
-import { check } from '../../runtime/cli/lockproof.ts';
+import { check } from '../cli/lockproof.ts';
 import { lint } from '../lint.ts';
 import { HELPERS, project, WORK } from './judge.ts';
 import { CLIENT, setUp } from './support.ts';

@@ -5,7 +5,7 @@ import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MUTEX, mutexCaller } from '../../extension/support/samples.ts';
-import { check } from '../../runtime/cli/lockproof.ts';
+import { check } from '../cli/lockproof.ts';
 import { recordWork, sumWork } from '../../support/work.ts';
 import { setUp, WRONG } from './support.ts';
 

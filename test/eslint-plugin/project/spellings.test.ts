@@ -5,9 +5,9 @@ import { ESLint } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { createProject, type Finding } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { IMPORT, PLAIN, section } from '../../runtime/cli/helper-project.ts';
-import { check } from '../../runtime/cli/lockproof.ts';
-import { project, WRONG } from '../../runtime/cli/project.ts';
+import { IMPORT, PLAIN, section } from '../cli/helper-project.ts';
+import { check } from '../cli/lockproof.ts';
+import { project, WRONG } from '../cli/project.ts';
 import { manifest } from '../fixes/fix-project.ts';
 
 const caller = (name: string, specifier: string): string =>

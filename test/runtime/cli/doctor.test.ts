@@ -3,8 +3,8 @@ import { Redis } from 'ioredis';
 import { withLock } from 'lockproof';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockproof, lockproofHere } from './lockproof.ts';
-import { usedKeys } from './used-keys.ts';
+import { lockproof, lockproofHere } from '../../eslint-plugin/cli/lockproof.ts';
+import { usedKeys } from '../../eslint-plugin/cli/used-keys.ts';
 
 interface Report {
   problems: number;

@@ -1,42 +1,60 @@
-/** `check` prefers the plugin that the project has installed, so that it agrees with ESLint. */
+/** The program hands `check` to the plugin, and prefers the project's, so that it agrees with ESLint. */
 import { spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { installRuntime } from '../../support/installed-runtime.ts';
-import { lockproof, root, type CheckJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { lockproof, root, type CheckJson } from '../../eslint-plugin/cli/lockproof.ts';
+import { LINTER, project, WRONG } from '../../eslint-plugin/cli/project.ts';
 
-const MODEL = JSON.stringify(pathToFileURL(join(root, 'eslint-plugin/dist/project.js')).href);
+const CLI = JSON.stringify(pathToFileURL(join(root, 'eslint-plugin/dist/cli.js')).href);
 
-function checkWithPlugin(code: string): ReturnType<typeof lockproof> {
+function checkWithPlugin(subPath: string, ...flags: string[]): ReturnType<typeof lockproof> {
   const cwd = project([], {
     'a.ts': WRONG,
     'node_modules/eslint-plugin-lockproof/package.json': JSON.stringify({
       type: 'module',
-      exports: { './project': './project.js' },
+      exports: { [subPath]: './entry.js' },
     }),
-    'node_modules/eslint-plugin-lockproof/project.js': code,
+    'node_modules/eslint-plugin-lockproof/entry.js': `console.error('own plugin'); await import(${CLI});`,
   });
-  return lockproof(['check', '--json'], { cwd });
+  return lockproof(['check', '--json', ...flags], { cwd });
 }
 
-test("the project's plugin is used if it has all that the command needs", async () => {
-  const { code, stderr } = await checkWithPlugin(`
-    import * as model from ${MODEL};
-    export * from ${MODEL};
-    export const createProject = (options) => (console.error('own plugin'), model.createProject(options));`);
+test("the project's plugin runs the command", async () => {
+  const { code, stdout, stderr } = await checkWithPlugin('./cli');
   expect(stderr).toContain('own plugin');
+  expect((JSON.parse(stdout) as CheckJson).summary.wrong).toBe(1);
   expect(code).toBe(1);
 });
 
-test("the plugin of an earlier release is passed over for the command's own", async () => {
-  const { code, stdout } = await checkWithPlugin(
-    "export const createProject = () => { throw new Error('earlier release'); };",
-  );
+test.each([
+  ['it has no command line', './project', []],
+  ['the project is not trusted', './cli', ['--no-eslint-config']],
+])("the project's plugin is passed over for the program's own if %s", async (_, subPath, flags) => {
+  const { code, stdout, stderr } = await checkWithPlugin(subPath, ...flags);
+  expect(stderr).not.toContain('own plugin');
   expect((JSON.parse(stdout) as CheckJson).summary.wrong).toBe(1);
   expect(code).toBe(1);
+});
+
+test('without the plugin, its commands name what is missing, and the others work', () => {
+  const cwd = project([], { 'a.ts': WRONG });
+  cpSync(installRuntime(), join(cwd, 'node_modules/lockproof'), { recursive: true });
+  const run = (...args: string[]) =>
+    spawnSync(process.execPath, ['node_modules/lockproof/bin/lockproof.js', '--lang', 'en', ...args], {
+      cwd,
+      encoding: 'utf8',
+      env: { ...process.env, NODE_PATH: '' },
+    });
+  for (const name of ['init', 'check', 'explain', 'report']) {
+    const { status, stderr } = run(name);
+    expect(stderr).toContain(`lockproof: ${name} needs eslint-plugin-lockproof, which is not installed`);
+    expect(status).toBe(2);
+  }
+  expect(run('--help').stdout).toMatch(/^ {2}check +find wrong Redis locks/m);
+  expect(run('ttl', '--help').status).toBe(0);
 });
 
 test('a linked plugin, as pnpm installs it, finds its parser when the output is piped', () => {

@@ -6,9 +6,9 @@ import { describe, expect, test } from 'vitest';
 import { readSignature } from '../../../runtime/src/cli/prove/signature.ts';
 import { ownRedis } from '../../support/redis.ts';
 import { until } from '../../support/until.ts';
-import { lockproof, lockproofHere, type Run } from './lockproof.ts';
-import { project } from './project.ts';
-import { usedKeys } from './used-keys.ts';
+import { lockproof, lockproofHere, type Run } from '../../eslint-plugin/cli/lockproof.ts';
+import { project } from '../../eslint-plugin/cli/project.ts';
+import { usedKeys } from '../../eslint-plugin/cli/used-keys.ts';
 
 const LOCKS = 'test/runtime/cli/fixtures/locks';
 

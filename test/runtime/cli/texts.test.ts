@@ -2,8 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { LANGUAGES, textsFor } from '../../../runtime/src/cli/texts/index.ts';
-import { lockproof, lockproofHere, root } from './lockproof.ts';
+import { findLanguage } from '../../../eslint-plugin/src/cli/shared/texts.ts';
+import { TEXTS as PLUGIN_TEXTS } from '../../../eslint-plugin/src/cli/texts.ts';
+import { TEXTS } from '../../../runtime/src/cli/texts.ts';
+import { lockproof, lockproofHere, root } from '../../eslint-plugin/cli/lockproof.ts';
 
 /** The texts by their place in the table; a function's source stands for what it says. */
 function sentences(value: unknown, place = ''): Map<string, string> {
@@ -15,8 +17,10 @@ function sentences(value: unknown, place = ''): Map<string, string> {
 const WITHOUT_WORDS =
   /^\/language$|\/(?:usage|server|examples\/\d+)$|^\/prove\/(?:title|step|notApplicable)$|^\/check\/(?:comma|colon|semicolon|sentence|withNote|withSentence)$/;
 
-test('every text has its translation', () => {
-  const { en, 'zh-CN': zh } = LANGUAGES;
+test.each([
+  ['plugin', PLUGIN_TEXTS],
+  ['runtime', TEXTS],
+])('every text of the %s has its translation', (_, { en, zh }) => {
   const chinese = sentences(zh);
   expect([...chinese.keys()]).toEqual([...sentences(en).keys()]);
   const untranslated = [...chinese].filter(
@@ -26,14 +30,14 @@ test('every text has its translation', () => {
 });
 
 test.each([
-  [{ LANG: 'zh_CN.UTF-8' }, 'zh-CN'],
+  [{ LANG: 'zh_CN.UTF-8' }, 'zh'],
   [{ LANG: 'en_US.UTF-8' }, 'en'],
   [{ LC_ALL: 'C', LANG: 'zh_CN.UTF-8' }, 'en'],
-  [{ LC_ALL: '', LC_MESSAGES: 'zh_SG', LANG: 'en' }, 'zh-CN'],
+  [{ LC_ALL: '', LC_MESSAGES: 'zh_SG', LANG: 'en' }, 'zh'],
   [{ LANG: 'zh_TW' }, 'en'],
   [{}, 'en'],
 ])('%j reads %s', (env, language) => {
-  expect(textsFor(env)).toBe(LANGUAGES[language]);
+  expect(findLanguage(env)).toBe(language);
 });
 
 const COMMANDS = ['init', 'check', 'explain', 'report', 'prove', 'init-test', 'ttl', 'doctor', 'watch'];

@@ -6,8 +6,8 @@ import { createLocks } from 'lockproof';
 import { channelOf } from 'lockproof/events';
 import { InMemoryRedis } from 'lockproof/testing';
 import { expect, test } from 'vitest';
-import { lockproof, lockproofHere } from './lockproof.ts';
-import { project } from './project.ts';
+import { lockproof, lockproofHere } from '../../eslint-plugin/cli/lockproof.ts';
+import { project } from '../../eslint-plugin/cli/project.ts';
 
 interface Advice {
   kind: string;

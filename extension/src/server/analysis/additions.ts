@@ -4,7 +4,7 @@ import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import { languageOfFile } from '../../protocol/languages.ts';
 import {
   addRuntime,
-  CLI_TEXTS,
+  TOOL_TEXTS,
   findDeclaredRuntime,
   findRuntimeSpec,
   listManifests,
@@ -48,6 +48,6 @@ export function addRuntimeTo(paths: readonly string[], sources: Sources): TextDo
 /** Undefined if the test exists, or could not import `lockproof/testing`. */
 export function planRaceTest(module: string, language: Language, sources: Sources): EditOffer['raceTest'] {
   if ((runtimeStateOf(module) ?? 'missing') === 'missing') return undefined;
-  const { path, text } = planTest(module, CLI_TEXTS[language]);
+  const { path, text } = planTest(module, TOOL_TEXTS[language]);
   return existsSync(path) ? undefined : { uri: sources.uriOf(path), text };
 }

@@ -1,12 +1,12 @@
 /** `lockproof doctor`: checks whether a Redis deployment is safe for locks. */
 import { randomBytes } from 'node:crypto';
-import { defineCommand, EXIT, Problem, type Output } from '../command.ts';
+import { defineCommand, type Output } from '../command.ts';
+import { EXIT, Problem, wrapped } from '../shared.ts';
 import { getDefaultUrl, readAddress } from '../redis/address.ts';
 import { NoConnectionError } from '../redis/connection.ts';
 import { Deployment, type Primary } from '../redis/deployment.ts';
 import { ReplyError } from '../redis/resp.ts';
-import { wrapped } from '../terminal.ts';
-import type { Texts } from '../texts/index.ts';
+import type { Texts } from '../texts.ts';
 import { isUnchecked, runChecks, type Fact } from './checks.ts';
 import { examine } from './examine.ts';
 import { findShardKey } from './shard-key.ts';

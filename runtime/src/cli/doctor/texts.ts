@@ -1,5 +1,5 @@
 /** The messages of `lockproof doctor`. */
-import { message } from 'eslint-plugin-lockproof/text';
+import { message } from '../shared.ts';
 
 export const catalog = {
   summary: { en: 'check whether a Redis server is safe for locks', zh: '检查 Redis 服务器是否适合用作锁' },

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ADAPTER, byCommand, type ClientAdapter } from '../../clients/adapter.ts';
 import { systemClock } from '../../clock.ts';
 import { createLocks } from '../../index.ts';
-import { messageOf } from '../errors.ts';
+import { messageOf } from '../shared.ts';
 import type { RedisConnection } from '../redis/connection.ts';
 import { ReplyError } from '../redis/resp.ts';
 

@@ -2,11 +2,10 @@
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { ARG, readArgs } from '../args.ts';
-import { defineCommand, EXIT, Problem } from '../command.ts';
+import { defineCommand } from '../command.ts';
+import { EXIT, findPackage, Problem, writeFiles } from '../shared.ts';
 import { INSTALL_GUIDE } from '../installation.ts';
-import { findPackage } from '../project.ts';
 import { resolveModule } from '../prove/load-module.ts';
-import { writeFiles } from '../write-files.ts';
 import { planTest } from './plan.ts';
 import { COMMANDS } from './template.ts';
 

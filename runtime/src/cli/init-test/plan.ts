@@ -1,8 +1,8 @@
 /** Plans the text and location of the race test. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
-import { relativePath } from '../paths.ts';
-import type { Texts } from '../texts/index.ts';
+import { relativePath } from '../shared.ts';
+import type { Texts } from '../texts.ts';
 import { readProject, type Project } from './runner.ts';
 import { renderTest } from './template.ts';
 

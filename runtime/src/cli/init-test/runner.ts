@@ -1,9 +1,8 @@
 /** Detects the test runner of a project from its package.json. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Problem } from '../command.ts';
-import { parseManifest, type Manifest } from '../manifest.ts';
-import type { Texts } from '../texts/index.ts';
+import { parseManifest, Problem, type Manifest } from '../shared.ts';
+import type { Texts } from '../texts.ts';
 
 type Runner = 'vitest' | 'jest' | 'node:test';
 

@@ -1,5 +1,5 @@
 /** The text of the test. */
-import type { Texts } from '../texts/index.ts';
+import type { Texts } from '../texts.ts';
 import type { Project } from './runner.ts';
 
 export interface TestOptions extends Pick<Project, 'runner' | 'esm'> {

@@ -1,5 +1,5 @@
 /** The messages of `lockproof init-test`. */
-import { message } from 'eslint-plugin-lockproof/text';
+import { message } from '../shared.ts';
 
 export const catalog = {
   summary: { en: 'write the races as a test of your project', zh: '为项目生成锁的竞态测试' },

@@ -1,9 +1,8 @@
 /** Acquires and releases once, to learn the lock's key, TTL and calling convention. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LockFunctions } from '../../testing/prove.ts';
-import { Problem } from '../command.ts';
-import { messageOf } from '../errors.ts';
-import type { Texts } from '../texts/index.ts';
+import { messageOf, Problem } from '../shared.ts';
+import type { Texts } from '../texts.ts';
 import { bindAcquire, bindFunctions, isRefusal, bindSection, type SharedArguments } from './calls.ts';
 import { listDoubtfulParameters, formatSignatures, type Found } from './functions.ts';
 import { probe, type Probe } from './probe.ts';

@@ -1,6 +1,6 @@
 /** Finds the step that broke a lock. A failed inspection of the key is attributed to the preceding action. */
 import type { ObservedStep } from '../../testing/run.ts';
-import type { Texts } from '../texts/index.ts';
+import type { Texts } from '../texts.ts';
 
 type Fault = keyof Texts['prove']['faults'];
 

@@ -1,9 +1,8 @@
 /** A client of the user's own library, for functions that take one. */
 import type { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { Problem } from '../command.ts';
-import { findPackage, installing } from '../project.ts';
-import type { Texts } from '../texts/index.ts';
+import { findPackage, installing, Problem } from '../shared.ts';
+import type { Texts } from '../texts.ts';
 import type { Server } from './target.ts';
 
 interface Ioredis {

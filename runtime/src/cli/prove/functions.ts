@@ -1,8 +1,7 @@
 /** Finds the exports that acquire, release and renew a lock, by their names. */
 import { LOCK_API_NAMES } from 'lockproof-engine/vocabulary';
-import { Problem } from '../command.ts';
-import { tryOrNull } from '../errors.ts';
-import type { Texts } from '../texts/index.ts';
+import { Problem, tryOrNull } from '../shared.ts';
+import type { Texts } from '../texts.ts';
 import { flatten, readParameters, type FunctionRole, type Parameter } from './parameters.ts';
 
 export type AnyFunction = (...args: unknown[]) => unknown;

@@ -3,9 +3,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { extname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Problem } from '../command.ts';
-import { findPackage, installing } from '../project.ts';
-import type { Texts } from '../texts/index.ts';
+import { findPackage, installing, Problem } from '../shared.ts';
+import type { Texts } from '../texts.ts';
 
 /** @throws Problem unless the path is a JavaScript or TypeScript file */
 export function resolveModule(path: string, texts: Texts): string {

@@ -2,9 +2,8 @@
 import { drawTimeline } from '../../testing/draw.ts';
 import type { TimelineProof } from '../../testing/prove.ts';
 import type { Output } from '../command.ts';
-import { messageOf } from '../errors.ts';
-import { formatCommand } from '../invocation.ts';
-import type { Texts } from '../texts/index.ts';
+import { formatCommand, messageOf } from '../shared.ts';
+import type { Texts } from '../texts.ts';
 import { findCause } from './cause.ts';
 import { formatSignatures, type Found } from './functions.ts';
 import type { Target } from './target.ts';

@@ -1,6 +1,6 @@
 /** Reads the parameters of a user's function from its source. */
 import { parseExpressionAt, type AssignmentProperty, type Expression, type Pattern } from 'acorn';
-import { tryOrNull } from '../errors.ts';
+import { tryOrNull } from '../shared.ts';
 
 export type Fn = (...args: never) => unknown;
 

@@ -1,5 +1,5 @@
 /** The messages of `lockproof prove`. */
-import { message } from 'eslint-plugin-lockproof/text';
+import { message } from '../shared.ts';
 import { describeStep } from '../../testing/draw.ts';
 import type { NotApplicable } from '../../testing/prove.ts';
 import type { Timeline } from '../../testing/timelines.ts';

@@ -1,5 +1,5 @@
 /** Parses the address of a Redis server. */
-import { tryOrNull } from '../errors.ts';
+import { tryOrNull } from '../shared.ts';
 
 export interface Address {
   /** Normalised for client libraries. */

@@ -1,8 +1,7 @@
 /** A minimal Redis connection, so that the commands need no client library. */
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { Problem } from '../command.ts';
-import { messageOf } from '../errors.ts';
+import { messageOf, Problem } from '../shared.ts';
 import type { Address } from './address.ts';
 import { encode, ReplyError, ReplyReader, type Reply, type ReplyParser } from './resp.ts';
 

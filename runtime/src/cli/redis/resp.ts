@@ -1,5 +1,5 @@
 /** Encodes commands and parses replies in RESP2: https://redis.io/docs/latest/develop/reference/protocol-spec/ */
-import { Problem } from '../command.ts';
+import { Problem } from '../shared.ts';
 
 /** Redis refused a command. */
 export class ReplyError extends Problem {

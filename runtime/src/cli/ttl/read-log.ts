@@ -1,5 +1,5 @@
 /** Splits a recording into lines and pretty-printed JSON documents, and counts the lines that hold no measurement. */
-import { tryOrNull } from '../errors.ts';
+import { tryOrNull } from '../shared.ts';
 import { isAmount, readEvent } from './read-event.ts';
 import { readMetric } from './read-metric.ts';
 import { readWatched } from './read-watched.ts';

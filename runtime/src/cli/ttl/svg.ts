@@ -1,5 +1,5 @@
 /** Renders histograms as SVG, one panel per key pattern. */
-import { singleLine } from '../terminal.ts';
+import { singleLine } from '../shared.ts';
 import type { Bar } from './bars.ts';
 import { findBarIndex, formatDuration, type Mark } from './draw.ts';
 

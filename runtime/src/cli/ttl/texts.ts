@@ -1,5 +1,5 @@
 /** The messages of `lockproof ttl`. */
-import { message } from 'eslint-plugin-lockproof/text';
+import { message } from '../shared.ts';
 import type { AdviceBasis, AdviceWarning } from '../../advice.ts';
 
 const SAMPLE_EVENT = '{"type":"released","key":"order:lock:1","holdMs":120,"ttlMs":8000}';

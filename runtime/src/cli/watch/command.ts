@@ -1,13 +1,12 @@
 /** `lockproof watch`: finds lock accidents in a running system, whatever its language. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineCommand, EXIT, Problem, type Output } from '../command.ts';
-import { tryOrNull } from '../errors.ts';
+import { defineCommand, type Output } from '../command.ts';
+import { EXIT, Problem, tryOrNull, writeOutput } from '../shared.ts';
 import { getDefaultUrl, readAddress } from '../redis/address.ts';
 import { Deployment } from '../redis/deployment.ts';
 import { compileGlob } from '../redis/key-pattern.ts';
 import { ReplyError } from '../redis/resp.ts';
-import type { Texts } from '../texts/index.ts';
-import { writeOutput } from '../write-files.ts';
+import type { Texts } from '../texts.ts';
 import type { Finding } from './finding.ts';
 import { Findings } from './findings.ts';
 import { toHtml } from './html.ts';

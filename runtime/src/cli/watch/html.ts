@@ -1,6 +1,6 @@
 /** The result of a watch as one self-contained page. It is meant to be shared, so it shows key patterns, and no key. */
 import { toSharedPattern } from '../redis/key-pattern.ts';
-import type { Texts } from '../texts/index.ts';
+import type { Texts } from '../texts.ts';
 import { extendBars, toBars } from '../ttl/bars.ts';
 import { escapeMarkup, toSvg } from '../ttl/svg.ts';
 import type { FindingGroup } from './findings.ts';

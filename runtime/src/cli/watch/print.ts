@@ -1,10 +1,9 @@
 /** The result of a watch, for the terminal and as JSON. */
-import { formatCommand } from '../invocation.ts';
+import type { Output } from '../command.ts';
+import { formatCommand, singleLine, wrapped } from '../shared.ts';
 import type { Distribution } from '../../metrics.ts';
 import { drawTimeline } from '../../testing/draw.ts';
-import type { Output } from '../command.ts';
-import { singleLine, wrapped } from '../terminal.ts';
-import type { Texts } from '../texts/index.ts';
+import type { Texts } from '../texts.ts';
 import { formatDuration } from '../ttl/draw.ts';
 import type { Finding } from './finding.ts';
 import type { Findings } from './findings.ts';

@@ -1,6 +1,5 @@
 /** The messages of `lockproof watch`. */
-import { message } from 'eslint-plugin-lockproof/text';
-import { singleLine } from '../terminal.ts';
+import { message, singleLine } from '../shared.ts';
 import { formatDuration } from '../ttl/draw.ts';
 import type { Finding } from './finding.ts';
 import type { Measured } from './measures.ts';

@@ -1,0 +1,39 @@
+/** The ends of fixes, to show and to compare. The fix of one request moves all others on its key, so it is planned once for all of them. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Project } from '../../api/index.ts';
+import { findingId, type ReportedFinding } from './result.ts';
+
+type Preview = NonNullable<Awaited<ReturnType<Project['previewCompleteFix']>>>;
+type Findings = readonly [ReportedFinding, ...ReportedFinding[]];
+
+export const removesAll = (fix: Preview, findings: readonly ReportedFinding[]): boolean =>
+  findings.every(
+    ({ path, rule, within, keyPattern }) =>
+      fix.files.some((file) => file.path === path) &&
+      !fix.left.some((left) => isDeepStrictEqual(left, { path, rule, within, keyPattern })),
+  );
+
+/** It keeps its results, so use it only after the last fix has been applied. */
+export class Previews {
+  readonly #project: Project;
+  readonly #planned = new Map<string, { start: ReportedFinding; fix: Preview | null }>();
+
+  constructor(project: Project) {
+    this.#project = project;
+  }
+
+  /** @param findings those of one defect */
+  async of(findings: Findings): Promise<Preview | null> {
+    const start = findings[0].fixedWith ?? findings[0];
+    const known = this.#planned.get(findingId(start));
+    if (known) return known.fix;
+    for (const { start: other, fix } of this.#planned.values())
+      if (fix && isSameFault(start, other) && removesAll(fix, findings)) return fix;
+    const fix = await this.#project.previewCompleteFix(start);
+    this.#planned.set(findingId(start), { start, fix });
+    return fix;
+  }
+}
+
+const isSameFault = (a: ReportedFinding, b: ReportedFinding): boolean =>
+  a.lockId !== null && a.lockId === b.lockId && a.rule === b.rule && a.fix?.kind === b.fix?.kind;

@@ -1,0 +1,60 @@
+/** Planning a fix costs more than finding its defect, so only the fixes that the output shows are planned. */
+import { groupDefects } from '../../api/index.ts';
+import { removesAll } from './previews.ts';
+import { countChecked, type CheckResult, type ReportedFinding } from './result.ts';
+import type { RunContext } from './run.ts';
+
+/** In a project of up to this many files, a plan is cheap, so a plain check makes them all. */
+const MAX_FILES_WITH_ALL_PLANS = 100;
+/** In a larger one it plans this many fixes, since a reader starts with the first entries. */
+const MAX_PLANNED_ENTRIES = 3;
+/** A plan searches the project for callers, readers and tests. In more files than this, three plans add up to half of the check's time. */
+const MAX_FILES_WITH_PLANS = 1_000;
+
+/** Completes the findings that a baseline has left. Where the output shows one fix per defect, its findings share that. */
+export async function planShownFixes(result: CheckResult, context: RunContext): Promise<CheckResult> {
+  const { analyzer, progress } = context;
+  const { findings, locks } = result;
+  const { showsFixPer } = analyzer.setup;
+  const files = countChecked(result);
+  const plansAll = showsFixPer === 'defect' || (files <= MAX_FILES_WITH_ALL_PLANS && !result.isNarrowed);
+  const plannedEntries = files > MAX_FILES_WITH_PLANS ? 0 : MAX_PLANNED_ENTRIES;
+  const groups =
+    showsFixPer === 'finding'
+      ? findings.map((finding) => [finding] as const)
+      : groupDefects(findings, locks)
+          .slice(0, plansAll ? Infinity : plannedEntries)
+          .map((defect) => defect.findings);
+  const fixes = new Map<ReportedFinding, ReportedFinding['fix']>();
+  for (const [index, group] of groups.entries()) {
+    const [first] = group;
+    await progress.step(index, groups.length, first.path);
+    const fix = await analyzer.previewFix(first);
+    for (const finding of group) fixes.set(finding, fix);
+  }
+  const planned = findings.map((each) => ({ ...each, fix: fixes.get(each) ?? each.fix }));
+  return { ...result, findings: await shareFixes(planned, locks, context) };
+}
+
+/** A finding may have no fix yet and get one after another's, as a release does once its acquire has NX. It then shares that fix. */
+async function shareFixes(
+  findings: readonly ReportedFinding[],
+  locks: CheckResult['locks'],
+  { analyzer }: RunContext,
+): Promise<ReportedFinding[]> {
+  const defects = groupDefects(findings, locks);
+  const declined = defects.filter((defect) => defect.findings[0].fix?.kind === 'declined');
+  const shared = new Map<ReportedFinding, ReportedFinding>();
+  // A safe fix comes last, so that it wins.
+  for (const kind of ['unsafe', 'safe'])
+    for (const defect of defects.filter((each) => each.findings[0].fix?.kind === kind)) {
+      const [first] = defect.findings;
+      const waiting = declined.filter((other) => other.locks.some((lock) => defect.locks.includes(lock)));
+      const fix = waiting.length > 0 ? await analyzer.previews.of(defect.findings) : null;
+      if (!fix) continue;
+      const repaired = waiting.filter((other) => removesAll(fix, other.findings));
+      for (const finding of repaired.flatMap((other) => other.findings))
+        shared.set(finding, { ...finding, fix: first.fix, fixedWith: first });
+    }
+  return findings.map((finding) => shared.get(finding) ?? finding);
+}

@@ -1,0 +1,111 @@
+/** The cache as `check` and ESLint use it. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { anyChange, applyChange, INITIAL_FILES } from '../project/changing-project.ts';
+import { blindLock, CLIENT } from '../project/support.ts';
+import { recordWork } from '../../support/work.ts';
+import { check, ESLINT, lockproofHere } from './lockproof.ts';
+import { LINTER, project, WRONG } from './project.ts';
+
+const CACHE = 'node_modules/.cache/lockproof';
+
+const analyses = async (run: () => unknown): Promise<boolean> => (await recordWork(run)).length > 0;
+
+test('check uses the cache in node_modules, but not for an untrusted project or for edits', async () => {
+  const cwd = project(['ioredis'], { 'a.js': WRONG });
+  const cold = await check(cwd, '--no-cache');
+  await check(cwd, '--no-eslint-config');
+  expect(existsSync(join(cwd, CACHE))).toBe(false);
+  await check(cwd);
+  expect(await check(cwd)).toEqual(cold);
+  expect(await analyses(() => check(cwd))).toBe(false);
+  for (const flag of ['--no-cache', '--no-eslint-config', '--fix-dry-run'])
+    expect(await analyses(() => check(cwd, flag)), flag).toBe(true);
+});
+
+test('without node_modules, only LOCKPROOF_CACHE_DIR stores anything', async () => {
+  const cwd = project([], { 'a.js': WRONG });
+  const env = { LOCKPROOF_CACHE_DIR: project([], {}) };
+  const run = () => lockproofHere(['check', '--no-eslint-config'], { cwd, env });
+  await check(cwd);
+  expect([await analyses(run), await analyses(run)]).toEqual([true, false]);
+  expect(readdirSync(cwd)).toEqual(['a.js', 'package.json']);
+});
+
+test("a check of one file keeps the results of the others, although it does not read ESLint's configuration for them", async () => {
+  const config = `import plugin from 'eslint-plugin-lockproof';
+export default [plugin.configs.recommended, { files: ['b.js'], settings: { lockproof: { ignoreKeys: ['none:'] } } }];`;
+  const files = {
+    'a.js': 'export {};',
+    'b.js': WRONG,
+    'c.js': CLIENT + blindLock(),
+    'eslint.config.mjs': config,
+  };
+  const cwd = project(LINTER, files);
+  await check(cwd);
+  await check(cwd, 'c.js');
+  expect(await analyses(() => check(cwd))).toBe(false);
+});
+
+test('a file with more than 200 locks gets no fixes, and says why', async () => {
+  const locks = Array.from({ length: 201 }, (_, index) =>
+    blindLock(`'job${index}x:lock:' + id`).replace('load', `job${index}`),
+  );
+  const { stdout } = await check(project([], { 'jobs.js': CLIENT + locks.join('') }));
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('the file has more than 200 locks');
+});
+
+const CONFIG = `import { subscribe } from 'node:diagnostics_channel';
+import plugin from 'eslint-plugin-lockproof';
+subscribe('lockproof:work', ({ path, runs }) => runs && console.error(path));
+export default [plugin.configs[process.env.PRESET], { settings: { lockproof: { cache: process.env.CACHE === 'true' } } }];`;
+
+test('ESLint analyses nothing again for suppressed reports in a fresh checkout, but plans their fixes for --fix', () => {
+  const cwd = project(LINTER, { 'dock.js': INITIAL_FILES['dock.js'] ?? '', 'eslint.config.mjs': CONFIG });
+  const lint = (...args: string[]) =>
+    spawnSync(process.execPath, [...ESLINT, ...args], {
+      cwd,
+      encoding: 'utf8',
+      env: { ...process.env, PRESET: 'recommended', CACHE: 'true' },
+    });
+  const [source, suppressions] = [join(cwd, 'dock.js'), join(cwd, 'eslint-suppressions.json')];
+  lint('--suppress-all');
+  lint();
+  writeFileSync(suppressions, readFileSync(suppressions));
+  expect(lint()).toMatchObject({ status: 0, stderr: '' });
+  // ESLint 10.17 skips the fixes of suppressed rules. Older versions apply them, so the report has to carry one.
+  expect(JSON.parse(lint('--fix', '--format', 'json').stdout)).toHaveProperty('0.suppressedMessages.0.fix');
+  rmSync(suppressions);
+  lint('--fix');
+  expect(readFileSync(source, 'utf8')).not.toContain('redis.del(');
+});
+
+test.each(['recommended', 'ci'])(
+  'after any changes, ESLint with %s reports what it does without the cache',
+  async (preset) => {
+    const cwd = project(LINTER, { ...INITIAL_FILES, 'eslint.config.mjs': CONFIG });
+    const lint = (cache: boolean) =>
+      spawnSync(process.execPath, [...ESLINT, '--format', 'json'], {
+        cwd,
+        encoding: 'utf8',
+        env: { ...process.env, PRESET: preset, CACHE: String(cache) },
+      });
+    const [cold, warm] = [lint(true), lint(true)];
+    expect(warm.stdout).toBe(cold.stdout);
+    expect(cold.stderr).toContain('end.js');
+    expect(warm.stderr).not.toContain('end.js');
+    // Its report has a fix, and edits are not stored.
+    expect(warm.stderr).toContain('dock.js');
+    const sample = {
+      numRuns: Number(process.env.PROGRAMS ?? (process.env.FULL ? 50 : 2)),
+      seed: Number(process.env.SEED ?? preset.length),
+    };
+    for (const change of await fc.sample(anyChange, sample)) {
+      applyChange(cwd, change);
+      expect(JSON.parse(lint(true).stdout), JSON.stringify(change)).toEqual(JSON.parse(lint(false).stdout));
+    }
+  },
+);
