@@ -13,7 +13,7 @@ export { callsBelow, commonCall } from './explore/call-stack.ts';
 export * from './checkers/public.ts';
 export { storesArgumentOf } from './checkers/spares-successor/token-site.ts';
 export { isTokenAdvice, tokenOf, type Token } from './lock/token-sources.ts';
-export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.ts';
+export { fileWithPattern } from './classify/acquired-elsewhere.ts';
 export { isSameRequest } from './explore/trace-queries.ts';
 export * from './classify/public.ts';
 export { keyNamesOf, type KeyNames } from './classify/key-names.ts';
@@ -54,7 +54,13 @@ export { handlesFailure, isRollback } from './lock/releases.ts';
 export type { ProjectNames } from './models/index.ts';
 export { OPAQUE_WRAPPER } from './models/opaque-wrapper.ts';
 export { patternOf } from './models/redis/keys.ts';
-export type { Command, Effect, KeyState } from './models/redis/server.ts';
+export {
+  isAcquiredElsewhere,
+  isAssumedAcquire,
+  type Command,
+  type Effect,
+  type KeyState,
+} from './models/redis/server.ts';
 export type { Wrapper } from './models/wrappers.ts';
 export type { TokenRoute } from './verify/arrival.ts';
 export * from './verify/index.ts';

@@ -2,14 +2,13 @@
  * Checks whether a lock protects its work. Each checker is a condition on the order of one trace's events. The work differs
  * between the callers of a wrapper, so these checkers see every path, not one per lock.
  */
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
 import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../classify/index.ts';
 import { isOtherWriteOfScript } from '../classify/script-writes.ts';
 import { localSite } from '../explore/sites.ts';
 import { keyOnPath } from '../lock/key-on-path.ts';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
 import { sharedPattern } from '../models/redis/keys.ts';
-import type { KeyState } from '../models/redis/server.ts';
+import { isAcquiredElsewhere, type KeyState } from '../models/redis/server.ts';
 import type { KeyContext } from './context.ts';
 import { checkMissingTtl } from './ends/missing-ttl.ts';
 import { checkRefusedTtl } from './ends/refused-ttl.ts';

@@ -1,11 +1,12 @@
 /** Selects the checkers for a lock. A new checker is a file in the folder of its obligation, and an entry in the list here or in every-path.ts. */
-import { fileWithPattern, isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
+import { fileWithPattern } from '../classify/acquired-elsewhere.ts';
 import type { Evidence } from '../classify/evidence.ts';
 import { comparesToken, creationKind } from '../explore/commands.ts';
 import { runContended } from '../lock/contended-run.ts';
 import { mutationsOf } from '../lock/key-on-path.ts';
 import { hasEffect } from '../lock/uses.ts';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
+import { isAcquiredElsewhere } from '../models/redis/server.ts';
 import type { KeyContext, LockContext } from './context.ts';
 import { checkEndlessRenewal } from './ends/endless-renewal.ts';
 import { checkExpiry } from './ends/expiry.ts';

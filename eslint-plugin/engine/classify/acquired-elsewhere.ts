@@ -26,7 +26,7 @@ import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.ts';
 import { commandsWith, hasEffect, listKeyUses } from '../lock/uses.ts';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
 import { patternOf, sharedPattern } from '../models/redis/keys.ts';
-import type { Command, KeyState } from '../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command, type KeyState } from '../models/redis/server.ts';
 import { nodesWithin, type Node } from '../syntax.ts';
 import { isHold, isOwnerCheck } from './holds.ts';
 import { listLaterRequests } from './later-requests.ts';
@@ -41,8 +41,6 @@ interface Access {
   readonly command: Command;
   readonly key: Value;
 }
-
-export const isAcquiredElsewhere = ({ acquire }: KeyState): boolean => acquire.number < 0;
 
 /** Returns the other file that has a lock with this key pattern. */
 export const fileWithPattern = (

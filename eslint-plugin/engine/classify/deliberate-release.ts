@@ -22,7 +22,7 @@ import { listAcquisitions, type KeyOnPath } from '../lock/key-on-path.ts';
 import { sweepsKeys } from '../lock/sweeps.ts';
 import { commandsWith, hasEffect, listUses, triesToRelease } from '../lock/uses.ts';
 import { patternOf } from '../models/redis/keys.ts';
-import type { Command } from '../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command } from '../models/redis/server.ts';
 import { contains } from '../syntax.ts';
 import { hasCall, isOfRefusedCall } from './behaviour.ts';
 import type { Facts } from './facts.ts';
@@ -111,7 +111,7 @@ export function isClearedByNonHolder(facts: Facts): boolean {
 /** True if the request that acquired the key sends the command, or a closure of the acquiring function does. */
 const isSentByHolder = (command: Command, trace: Trace): boolean =>
   command.effects.some(({ keyState }) => {
-    if (!keyState || keyState.acquire.number < 0 || isOfRefusedCall(command, keyState, trace)) return false;
+    if (!keyState || isAcquiredElsewhere(keyState) || isOfRefusedCall(command, keyState, trace)) return false;
     const { acquire } = keyState;
     const { fn } = acquire.activation;
     return (

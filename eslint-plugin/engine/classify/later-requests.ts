@@ -14,7 +14,13 @@ import { tracesWithKey } from '../lock/trace-index.ts';
 import { listKeyUses, type KeyUse } from '../lock/uses.ts';
 import { analyzeScript } from '../lua/standalone/analyze.ts';
 import { modelMayMatch, patternOf } from '../models/redis/keys.ts';
-import type { Command, Effect, KeyState, PreheldKey } from '../models/redis/server.ts';
+import {
+  isAcquiredElsewhere,
+  type Command,
+  type Effect,
+  type KeyState,
+  type PreheldKey,
+} from '../models/redis/server.ts';
 import { nodesWithin } from '../syntax.ts';
 
 export interface LaterRequest {
@@ -119,7 +125,7 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
 /** The token of a key that was acquired elsewhere is unknown, so a run may guess that it is not the owner's. */
 function passOwnerChecks({ context, plan }: Trace, preheld: PreheldKey): Trace {
   const trace = execute(context, { ...plan, preheld });
-  const token = trace.server.acquired.find(({ acquire }) => acquire.number < 0)?.value;
+  const token = trace.server.acquired.find(isAcquiredElsewhere)?.value;
   const guess = trace.run.branches.find((branch) => {
     const test = readComparison(branch);
     return token && test?.isEqual === false && test.operands.some((side) => derivesFrom(side, token));

@@ -145,7 +145,7 @@ export function listNamesOf(fn: FunctionNode): string[] {
   const owner =
     members?.type === 'ClassBody' ? members.parent : members?.type === 'ObjectExpression' ? members : null;
   const declared = owner && 'id' in owner ? owner.id?.name : null;
-  return [functionName(fn), declared ?? (owner && inferredName(owner.parent, owner))].flatMap(
-    (name) => name ?? [],
+  return [functionName(fn), declared ?? (owner && inferredName(owner.parent, owner))].filter(
+    (name) => typeof name === 'string',
   );
 }

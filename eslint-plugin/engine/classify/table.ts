@@ -7,7 +7,8 @@ import { localSite } from '../explore/sites.ts';
 import { containsFreshRandom, storesFlag, storesHeartbeat } from '../lock/stored-value.ts';
 import { isCompareAndDelete } from '../lock/uses.ts';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
-import { isAcquiredElsewhere, isUnlockFunction } from './acquired-elsewhere.ts';
+import { isAcquiredElsewhere } from '../models/redis/server.ts';
+import { isUnlockFunction } from './acquired-elsewhere.ts';
 import {
   backsOff,
   hasGuardedMutation,

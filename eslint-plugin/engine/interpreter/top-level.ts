@@ -93,7 +93,9 @@ export function listedExportsIn(statement: Node): TSESTree.Property[] | null {
     return null;
   const { left, right } = assignment;
 
-  const plain = right.properties.flatMap((each) => (each.type === 'Property' && !each.computed ? each : []));
+  const plain = right.properties
+    .filter((each) => each.type === 'Property')
+    .filter(({ computed }) => !computed);
   return isModuleExports(left) && plain.length === right.properties.length ? plain : null;
 }
 

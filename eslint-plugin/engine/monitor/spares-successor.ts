@@ -14,7 +14,7 @@ import { damageToCompetitor } from '../lock/competitor.ts';
 import { replayExpiry } from '../lock/key-on-path.ts';
 import { containsFreshRandom, isSpeltFrom } from '../lock/stored-value.ts';
 import { hasEffect, isPartOfAcquire, type KeyUse } from '../lock/uses.ts';
-import type { KeyState } from '../models/redis/server.ts';
+import { isAcquiredElsewhere, type KeyState } from '../models/redis/server.ts';
 import { isRepeated, type Invariant, type Outcome } from './invariant.ts';
 import { compareTokens } from './token-samples.ts';
 
@@ -88,4 +88,4 @@ export function judgeSuccessor(
 /** The key cannot expire between the acquire and a command that follows it at once. */
 const mayComeLate = (use: KeyUse, { keyState, start }: Section): boolean =>
   !isPartOfAcquire(use, keyState) &&
-  (keyState.acquire.number < 0 || !hasEffect(use, 'extend') || use.command.eventIndex > start + 1);
+  (isAcquiredElsewhere(keyState) || !hasEffect(use, 'extend') || use.command.eventIndex > start + 1);

@@ -1,7 +1,6 @@
 /** Selects the paths that a fix concerns, and runs and checks them in the fixed program. */
 import { checkPaths } from '../check-paths.ts';
 import type { AnalysisResult, Finding, LockOnPath } from '../checkers/result/findings.ts';
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
 import type { Entry } from '../explore/entries.ts';
 import { createContext, execute } from '../explore/execute.ts';
 import { replayPlans } from '../explore/index.ts';
@@ -11,6 +10,7 @@ import type { AnalysisContext, Host, Trace } from '../explore/trace.ts';
 import { getOrInsert } from '../groups.ts';
 import { defectsWith, type Defect } from '../knowledge/defects.ts';
 import { hasEffect } from '../lock/uses.ts';
+import { isAcquiredElsewhere } from '../models/redis/server.ts';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.ts';
 import { listEntries, translatePlan } from './replay.ts';
 

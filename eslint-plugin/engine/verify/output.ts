@@ -1,5 +1,4 @@
 /** Finds what a fix prints although no other request has taken the lock. */
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.ts';
 import { callStack } from '../explore/call-stack.ts';
 import { execute } from '../explore/execute.ts';
 import { catchAround, lastCallCaughtBy } from '../explore/failures.ts';
@@ -12,7 +11,7 @@ import { contentionPoint, runContended } from '../lock/contended-run.ts';
 import type { KeyOnPath } from '../lock/key-on-path.ts';
 import { listWork } from '../lock/work.ts';
 import { symbolicKeyOf } from '../models/redis/keys.ts';
-import { causes, keysWith, type Command } from '../models/redis/server.ts';
+import { causes, isAcquiredElsewhere, keysWith, type Command } from '../models/redis/server.ts';
 import type { Node } from '../syntax.ts';
 import { wordingOf } from './compare.ts';
 import { listPaths, MAX_COMPARED_PATHS } from './differences.ts';

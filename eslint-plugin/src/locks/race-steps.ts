@@ -1,5 +1,12 @@
 /** Reads the steps of a race from traces. */
-import { localSite, runSecondRequest, type Command, type KeyState, type Trace } from 'lockproof-engine';
+import {
+  isAssumedAcquire,
+  localSite,
+  runSecondRequest,
+  type Command,
+  type KeyState,
+  type Trace,
+} from 'lockproof-engine';
 import type { RaceDeed, RaceStep } from './race-diagram.ts';
 import type { Node } from '../support/types.ts';
 import { placeOf } from '../semantic/syntax/place.ts';
@@ -18,7 +25,7 @@ const stepAt = (site: Node | null, step: Pick<RaceStep, 'who' | 'deed' | 'holder
 
 /** Null for a command that stands for the acquire of another file. */
 export const siteOf = (command: Command | undefined): Node | null =>
-  !command || command.number < 0 ? null : localSite(command);
+  !command || isAssumedAcquire(command) ? null : localSite(command);
 
 export const commandStep = (
   who: RaceStep['who'],

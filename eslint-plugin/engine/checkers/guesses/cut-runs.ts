@@ -2,9 +2,9 @@
  * A run that was cut proves no absence: not of a release, of a `clearInterval`, or of the effect of a refusal. This is the one place
  * that decides so for findings. A checker reports what its runs show, and does not ask whether they were cut.
  */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import { locateEvent, type Located } from '../../explore/call-stack.ts';
 import type { KeyOnPath } from '../../lock/key-on-path.ts';
+import { isAcquiredElsewhere } from '../../models/redis/server.ts';
 import { countExactEvents, type Runs } from './runs.ts';
 
 /** What a fact says is missing: an `event` of the faulted run, or a `difference` between that run and the usual one. */

@@ -1,11 +1,11 @@
 /** A lock counts as a section unless a run shows that it is kept. That is a guess if no run has seen how its request goes on. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import type { Located } from '../../explore/call-stack.ts';
 import type { Guess } from '../../interpreter/values.ts';
 import { runContended } from '../../lock/contended-run.ts';
 import { describeCourse, type Course } from '../../lock/course.ts';
 import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.ts';
 import { handlesFailure } from '../../lock/releases.ts';
+import { isAcquiredElsewhere } from '../../models/redis/server.ts';
 import { listBranchesOn, listInformed, type Runs } from './runs.ts';
 
 export function findUnseenCourse({ lock }: Runs): Located | undefined {

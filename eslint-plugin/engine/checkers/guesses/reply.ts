@@ -167,7 +167,9 @@ function wouldSkipOffence(guess: Guess, { faulted: { events }, offence }: Runs):
 function listClausesAfter(part: Node): Node[] {
   const { parent } = part;
   if (parent?.type !== 'TryStatement' || part === parent.finalizer) return [];
-  return [parent.handler, parent.finalizer].flatMap((clause) => (clause && clause !== part ? clause : []));
+  return [parent.handler, parent.finalizer]
+    .filter((clause) => clause !== null)
+    .filter((clause) => clause !== part);
 }
 
 /** True for a call that ends a branch or a function. A function that was followed for this question may leave the `throw` to another one. */

@@ -12,7 +12,7 @@ import { listMissedDeletes } from '../../lock/key.ts';
 import { isRead } from '../../lock/stored-value.ts';
 import { tracesWithKey } from '../../lock/trace-index.ts';
 import { hasEffect, triesToRelease } from '../../lock/uses.ts';
-import type { Command, KeyState } from '../../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command, type KeyState } from '../../models/redis/server.ts';
 import { contains } from '../../syntax.ts';
 import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../../lock/token-sources.ts';
 
@@ -65,11 +65,13 @@ function isReleasedByOtherRoute({ keyState: { acquire, pattern }, traces }: KeyO
     .some((command) => listMissedDeletes(command, { pattern }).length > 0);
 }
 
-const listLaterReleases = ({ baselineTrace, keyState: { acquire }, uses }: KeyOnPath): Command[] =>
+const listLaterReleases = ({ baselineTrace, keyState, uses }: KeyOnPath): Command[] =>
   uses
     .filter(triesToRelease)
     .map(({ command }) => command)
-    .filter((release) => acquire.number < 0 || !isSameRequest(release, acquire, baselineTrace));
+    .filter(
+      (release) => isAcquiredElsewhere(keyState) || !isSameRequest(release, keyState.acquire, baselineTrace),
+    );
 
 /** The closure or method that an acquire returns belongs to the same request, even if it was run by itself. */
 const isInClosureOf = ({ activation: { fn } }: Command, release: Command): boolean =>

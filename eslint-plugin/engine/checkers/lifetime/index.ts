@@ -1,5 +1,4 @@
 /** Decides whether a lock is a section, a hold or a leadership, from all paths of the request that acquires it. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import { creationKind } from '../../explore/commands.ts';
 import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.ts';
 import { describeCourse } from '../../lock/course.ts';
@@ -7,7 +6,7 @@ import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.ts';
 import { areReadAlike } from '../../lock/key.ts';
 import { findKeepingCourse, listRoles, type ReleaseRole } from '../../lock/releases.ts';
 import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.ts';
-import type { KeyState } from '../../models/redis/server.ts';
+import { isAcquiredElsewhere, type KeyState } from '../../models/redis/server.ts';
 import { isEndedLater, isKeptForLater } from './hold.ts';
 import { isLeadership } from './leadership.ts';
 

@@ -1,5 +1,4 @@
 /** Recognises releases and renewals whose result the program may ignore, because a lost lease would have harmed no work. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import { hasCall } from '../../classify/behaviour.ts';
 import { callStack, commonCall, entryOf, siteWithin } from '../../explore/call-stack.ts';
 import { catchAround } from '../../explore/failures.ts';
@@ -11,7 +10,7 @@ import { hasEffect, type KeyUse } from '../../lock/uses.ts';
 import { listWorkEvents, workUnder } from '../../lock/work.ts';
 import { isWrite, queriesOf } from '../../models/databases/queries.ts';
 import { msOfTtl } from '../../models/redis/commands.ts';
-import { causes, type Command, type KeyState } from '../../models/redis/server.ts';
+import { causes, isAcquiredElsewhere, type Command, type KeyState } from '../../models/redis/server.ts';
 import {
   ancestorsOf,
   contains,

@@ -16,7 +16,7 @@ import type { Branch, TraceEvent } from '../../interpreter/run.ts';
 import { partsOf, somePart, type Value } from '../../interpreter/values.ts';
 import { hasEffect } from '../../lock/uses.ts';
 import { listWorkEvents } from '../../lock/work.ts';
-import type { Command } from '../../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command } from '../../models/redis/server.ts';
 import {
   ancestorsInFunction,
   contains,
@@ -63,7 +63,7 @@ type LateCheck =
 /** For a request that does react to a loss. Null if the reaction skips some work, or may do so. */
 export function findLateCheck(runs: LossRuns, renewal: Command, lock: KeyContext): LateCheck | null {
   const { keyState, lifetime } = lock;
-  if (lifetime !== 'section' || runs.usual.context.hasThreads || keyState.acquire.number < 0) return null;
+  if (lifetime !== 'section' || runs.usual.context.hasThreads || isAcquiredElsewhere(keyState)) return null;
   if (changesWork(runs, renewal, lock)) return null;
   const longer = [...withFurtherRound(runs, renewal, lock)];
   if (longer.some((each) => changesWork(each, renewal, lock))) return null;
@@ -89,7 +89,13 @@ export function findLateCheck(runs: LossRuns, renewal: Command, lock: KeyContext
 /** The events of the second list that the first one lacks, by their place. */
 function listAdded(before: readonly TraceEvent[], after: readonly TraceEvent[]): TraceEvent[] {
   const left = countOccurrences(before.map(({ site }) => site));
-  return after.filter(({ site }) => (left.set(site, (left.get(site) ?? 0) - 1).get(site) ?? 0) < 0);
+  const added: TraceEvent[] = [];
+  for (const event of after) {
+    const count = left.get(event.site) ?? 0;
+    if (count === 0) added.push(event);
+    else left.set(event.site, count - 1);
+  }
+  return added;
 }
 
 /** True if the loss skips a call, or adds one such as `abort()` before the last step has ended. */

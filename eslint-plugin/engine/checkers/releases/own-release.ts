@@ -1,5 +1,4 @@
 /** Reports a lock that its own request cannot free: the release names another key, compares another value, deletes nothing or is never sent. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import { isOfRefusedCall } from '../../classify/behaviour.ts';
 import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../../classify/index.ts';
 import { comparesToken, creationKind, readsKey } from '../../explore/commands.ts';
@@ -13,7 +12,7 @@ import { isOfHolder, keyOnPath, type KeyOnPath } from '../../lock/key-on-path.ts
 import { containsFreshRandom } from '../../lock/stored-value.ts';
 import { hasEffect, triesToRelease, type KeyUse } from '../../lock/uses.ts';
 import { patternOf } from '../../models/redis/keys.ts';
-import type { Command, KeyState } from '../../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command, type KeyState } from '../../models/redis/server.ts';
 import type { KeyContext, Report } from '../context.ts';
 import { findUnusedToken } from '../exits/unused-token.ts';
 import { idOfCaller } from '../lifetime/index.ts';

@@ -1,9 +1,9 @@
 /** Finds correct hand-written locks, for which the runtime can be suggested. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import { comparesToken } from '../../explore/commands.ts';
 import { hasTrait } from '../../knowledge/defects.ts';
 import { commandsWith } from '../../lock/uses.ts';
 import { isUnique, tokenSourcesOf } from '../../lock/token-sources.ts';
+import { isAcquiredElsewhere } from '../../models/redis/server.ts';
 import type { Finding, LockOnPath } from './findings.ts';
 
 export function findHandWrittenLocks(

@@ -9,7 +9,7 @@ import type { KeyOnPath } from '../../lock/key-on-path.ts';
 import { promiseUseOf } from '../../lock/promise-use.ts';
 import { containsFreshRandom } from '../../lock/stored-value.ts';
 import { symbolicKeyOf } from '../../models/redis/keys.ts';
-import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.ts';
+import { isAssumedAcquire, type Command, type KeyState, type OwnerCheck } from '../../models/redis/server.ts';
 import type { Node } from '../../syntax.ts';
 import { carriesLock } from '../exits/handover.ts';
 import type { Section } from '../section/section.ts';
@@ -63,7 +63,7 @@ export function listUnmatchedReleases({ traces, locks }: AnalysisResult): Comman
     return uses
       .filter(
         ({ command, effect }) =>
-          acquire.number >= 0 &&
+          !isAssumedAcquire(acquire) &&
           symbolicKeyOf(effect.key) === symbolicKey &&
           command.ownerChecks.every(isOffered),
       )

@@ -29,7 +29,12 @@ import {
   type KeyUse,
 } from '../../lock/uses.ts';
 import { analyzeScript } from '../../lua/standalone/analyze.ts';
-import type { Command, KeyState } from '../../models/redis/server.ts';
+import {
+  isAcquiredElsewhere,
+  isAssumedAcquire,
+  type Command,
+  type KeyState,
+} from '../../models/redis/server.ts';
 import { ancestorsOf, isLoop, type Node } from '../../syntax.ts';
 import type { KeyContext, Report } from '../context.ts';
 import { listScriptBranches } from '../releases/scripts.ts';
@@ -143,7 +148,7 @@ function findExemption(use: KeyUse, faultTrace: Trace, lock: KeyContext): Caveat
 /** An EXPIRE directly after the SET cannot be late. */
 const isImmediateExpire = (use: KeyUse, { keyState: { acquire } }: KeyContext): boolean =>
   hasEffect(use, 'extend') &&
-  acquire.number >= 0 &&
+  !isAssumedAcquire(acquire) &&
   use.command.activation === acquire.activation &&
   use.command.eventIndex === acquire.eventIndex + 1 &&
   !ancestorsOf(use.command.site).some(isLoop);
@@ -160,13 +165,13 @@ const addsMissingTtl = (use: KeyUse, later: readonly KeyUse[]): boolean =>
   );
 
 const isRepeatedAcquire = ({ command, effect }: KeyUse, { acquire, key }: KeyState): boolean =>
-  acquire.number >= 0 &&
+  !isAssumedAcquire(acquire) &&
   command.site === acquire.site &&
   blameSite(command, effect.key) === blameSite(acquire, key);
 
 const isTakeover = (use: KeyUse, { keyState: { acquire }, traces }: KeyContext): boolean =>
   isTakeoverName(nameOfAction(callerNames(use.command)[0] ?? '', use.command, traces)) &&
-  (hasEffect(use, 'write') || acquire.number < 0 || entryOf(use.command) !== entryOf(acquire));
+  (hasEffect(use, 'write') || isAssumedAcquire(acquire) || entryOf(use.command) !== entryOf(acquire));
 
 export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
   const { uses, report } = lock;
@@ -249,7 +254,7 @@ export const comparesWithOwnRead = ({ args, number }: Command, { commands }: Tra
  */
 function isAcquireCheck(read: Command, command: Command, { keyState, baselineTrace }: KeyContext): boolean {
   const { acquire } = keyState;
-  if (acquire.number < 0) return false;
+  if (isAcquiredElsewhere(keyState)) return false;
   if (creationKind(keyState) === 'write')
     return read.activation.fn === acquire.activation.fn && !callStack(command).includes(read.activation);
   return (

@@ -1,5 +1,4 @@
 /** Recognises a delete by a request that cannot be the holder, because every holder releases the lock itself. */
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import { entryCallOf } from '../../explore/call-stack.ts';
 import { callerNames } from '../../explore/names.ts';
 import { scanOf } from '../../explore/prescan/scanned-files.ts';
@@ -8,7 +7,7 @@ import { isReleaseName } from '../../knowledge/vocabulary.ts';
 import { listAcquisitions } from '../../lock/key-on-path.ts';
 import { hasEffect, type KeyUse } from '../../lock/uses.ts';
 import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.ts';
-import type { Command } from '../../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command } from '../../models/redis/server.ts';
 import { contains, functionName, isFunction, type Node } from '../../syntax.ts';
 import type { KeyContext, Report } from '../context.ts';
 import { acquireSite } from '../section/section.ts';

@@ -1,5 +1,5 @@
 /** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
-import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.ts';
 import { isDeliberateTakeover } from '../../classify/deliberate-release.ts';
 import { listExpectedValues } from '../../classify/lone-release.ts';
 import { findNamedFunction } from '../../classify/names.ts';
@@ -19,7 +19,7 @@ import {
   type KeyUse,
 } from '../../lock/uses.ts';
 import { dependsOnInput, isSpecificPattern, patternOf } from '../../models/redis/keys.ts';
-import type { Command, KeyState } from '../../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command, type KeyState } from '../../models/redis/server.ts';
 import { contains } from '../../syntax.ts';
 import type { KeyContext, Report } from '../context.ts';
 import { isReentry } from '../excludes/non-atomic-acquire.ts';

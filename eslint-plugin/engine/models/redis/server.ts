@@ -50,6 +50,14 @@ export interface ServerFaults {
   readonly outage?: readonly [number, number];
 }
 
+/** The number of a command that stands for the acquire of a preheld key. */
+const BEFORE_RUN = -1;
+
+export const isAssumedAcquire = ({ number }: Command): boolean => number === BEFORE_RUN;
+
+/** True for a key that the run is assumed to hold, because other code has acquired it. */
+export const isAcquiredElsewhere = ({ acquire }: KeyState): boolean => isAssumedAcquire(acquire);
+
 export const causes = ({ effects }: Command, ...kinds: readonly EffectKind[]): boolean =>
   effects.some(({ kind }) => kinds.includes(kind));
 
@@ -174,7 +182,7 @@ export class Server {
   private prehold(key: Value, first: Command): KeyState {
     const token = unknown('token of the caller', 'state', { name: 'token' });
     first.activation.run.assume(token);
-    const acquire: Command = { ...first, number: -1, effects: [] };
+    const acquire: Command = { ...first, number: BEFORE_RUN, effects: [] };
     const keyState = this.put(acquire, key, token);
     this.expire(keyState, acquire, null);
     this.preheldKeys.set(key.id, keyState);

@@ -61,7 +61,8 @@ export const assumesEmptyId = (
 function guessesRefusal(trace: Trace, { baselineTrace, keyState, owner }: Section): boolean {
   const statuses = callsBelow(owner, keyState.acquire)
     .map(settledResult)
-    .flatMap((result) => (result?.kind === 'constant' && result.value ? result : []));
+    .filter((result) => result?.kind === 'constant')
+    .filter(({ value }) => value);
   return statuses
     .flatMap((status) => listTestsOf(status, trace))
     .some((test) => test.eventIndex > keyState.acquire.eventIndex && isFlippedIn(baselineTrace, test));

@@ -53,9 +53,9 @@ function takesExit({ run, server, stopped }: Trace, exit: Node, { keyState }: Se
 function skipRelease({ release, start }: Stretch, section: Section): ExitRun[] {
   const { baselineTrace, keyState } = section;
   const { context, plan, run } = baselineTrace;
-  const guards = ancestorsInFunction(release).flatMap((node) =>
-    node.type === 'IfStatement' && node.range[0] >= start && !contains(node.test, release) ? node : [],
-  );
+  const guards = ancestorsInFunction(release)
+    .filter((node) => node.type === 'IfStatement')
+    .filter(({ range, test }) => range[0] >= start && !contains(test, release));
   const clients = [keyState.acquire, section.release].flatMap((command) => command?.receiver ?? []);
   const needed = [...listVariableParts(keyState.value), ...clients];
   return run.branches.flatMap((branch) => {

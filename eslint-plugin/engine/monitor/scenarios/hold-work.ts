@@ -1,7 +1,6 @@
 /** Judges the work of a hold's later request, by comparing its run as the owner with the one in which B has taken the key. */
 import { timeToLive } from '../../checkers/ends/time-to-live.ts';
 import type { Section } from '../../checkers/section/section.ts';
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import type { LaterRequest } from '../../classify/later-requests.ts';
 import {
   callStack,
@@ -24,7 +23,7 @@ import { listKeyUses, triesToRelease } from '../../lock/uses.ts';
 import { isInHelper, listWork, type Work } from '../../lock/work.ts';
 import { methodOf, queriesOf, someInput, type Query } from '../../models/databases/queries.ts';
 import { isConditionalWrite } from '../../models/databases/updates.ts';
-import type { Command } from '../../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command } from '../../models/redis/server.ts';
 import { contains, isInFinally, type Node } from '../../syntax.ts';
 import type { Outcome, Violation } from '../invariant.ts';
 import { isAmong, isChange, queryOf } from './changes.ts';
@@ -137,7 +136,7 @@ function claimsSameItem({ trace, keyState }: LaterRequest): boolean {
   return trace.server.acquired.some(
     (claim) =>
       claim.symbolicKey !== keyState.symbolicKey &&
-      claim.acquire.number >= 0 &&
+      !isAcquiredElsewhere(claim) &&
       creationKind(claim) === 'acquire' &&
       idOfVariables(claim.key) === idOfVariables(keyState.key) &&
       !listKeyUses(trace, claim).some(triesToRelease),

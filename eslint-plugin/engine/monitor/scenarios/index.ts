@@ -1,7 +1,7 @@
 /** A hold and a leadership outlive the request that acquires them, so the monitor plays the rest of their life. */
 import type { Section } from '../../checkers/section/section.ts';
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
 import { runContended } from '../../lock/contended-run.ts';
+import { isAcquiredElsewhere } from '../../models/redis/server.ts';
 import type { Outcome } from '../invariant.ts';
 import { stageLeadership, type Leadership } from './candidate.ts';
 import { lateOwnerStaysOut, ownerEndsHold, stageHold, type Hold } from './hold.ts';

@@ -3,7 +3,7 @@
  * with what the acquiring request has really stored, and has told its client.
  */
 import type { Section } from '../../checkers/section/section.ts';
-import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.ts';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.ts';
 import { isCalledByOther } from '../../classify/later-requests.ts';
 import { entryCallOf } from '../../explore/call-stack.ts';
 import { comparesToken, failsToDelete, initialValue } from '../../explore/commands.ts';
@@ -13,7 +13,7 @@ import { derivesFrom, hasFresh, leavesOf, unwrapTemplate, type Value } from '../
 import { areReadAlike, readKey } from '../../lock/key.ts';
 import { isRecord, leavesRequest } from '../../lock/stored-value.ts';
 import { dependsOnInput, patternOf, symbolicKeyOf } from '../../models/redis/keys.ts';
-import type { Command } from '../../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command } from '../../models/redis/server.ts';
 import { childrenOf, type Node } from '../../syntax.ts';
 import type { Ending } from './hold-work.ts';
 

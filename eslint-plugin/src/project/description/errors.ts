@@ -182,4 +182,6 @@ export function isFloating(promise: Node): boolean {
 
 /** The `try` statements in whose first block a node is, innermost first. */
 export const listTriesAround = (node: Node): TSESTree.TryStatement[] =>
-  ancestorsOf(node).flatMap((one) => (one.type === 'TryStatement' && contains(one.block, node) ? one : []));
+  ancestorsOf(node)
+    .filter((one) => one.type === 'TryStatement')
+    .filter(({ block }) => contains(block, node));

@@ -108,6 +108,6 @@ function listChoices(node: Node): readonly Node[] {
 }
 
 function listEntries(table: Node | null): Node[] {
-  if (table?.type === 'ArrayExpression') return table.elements.flatMap((element) => element ?? []);
+  if (table?.type === 'ArrayExpression') return table.elements.filter((element) => element !== null);
   return propertyValuesOf(table).map(unwrap);
 }

@@ -65,7 +65,10 @@ export const describeBases = (lock: FileLock, language: keyof Text): Basis[] =>
     return location ? createBasis(name, location, language, site) : [];
   });
 
-/** The defects that the lock's runs show. Those of a fallback which no caller reaches rest on the callers instead. */
+/**
+ * Sorts the defects that the lock's runs show. A defect that is reported refutes its obligation. One in a helper's fallback for callers
+ * without a token is not reported if every caller passes a token, so that fact becomes a basis of the verdict.
+ */
 export function sortSightings(file: OpenFile, lock: FileLock): Pick<LockFragment, 'basis' | 'refutations'> {
   const { ast } = file.facts().sourceCode;
   const { analysis, findingsOf } = file.locks();

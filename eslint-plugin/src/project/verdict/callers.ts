@@ -51,7 +51,7 @@ function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
   const doubtful = [...locks, ...undecided].filter(({ confidence }) => confidence !== 'confirmed');
   return [
     ...doubtful.flatMap(({ acquire, releases, commands: [first] }) => {
-      const calls = [acquire, releases[0]].flatMap((call) => call ?? []);
+      const calls = [acquire, releases[0]].filter((call) => !!call);
       // A half that spells its key is paired by that key.
       const needsCaller = calls.length === 2 || calls[0]?.pattern === null;
       return first && needsCaller ? { site: first.command.site, calls } : [];

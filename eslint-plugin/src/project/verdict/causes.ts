@@ -138,7 +138,7 @@ const ofChangedKey: FindCauses = ({ finding }, { path }) =>
     .map(({ site }) => site);
 
 const ofComparedValues: FindCauses = ({ finding }) =>
-  [finding?.values?.compared, finding?.values?.stored].flatMap((node) => node ?? []);
+  [finding?.values?.compared, finding?.values?.stored].filter((node) => !!node);
 
 /** By message id. The other findings are about the reported file's own code. */
 const CAUSES: Readonly<Partial<Record<string, readonly [Cause['part'], FindCauses]>>> = {

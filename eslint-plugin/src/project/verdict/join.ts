@@ -208,7 +208,7 @@ const findAtSharedCalls = (
 const sendsCallersScripts = (lock: Lock): boolean =>
   listAcquires(lock).length === 0 && lock.gaps.some(({ kind }) => kind === 'scriptNotRead');
 
-/** Such a caller has no record of its own, so that of its helper stands for it. */
+/** True if no run has reached one of a helper's callers. The helper's record is then kept, or that caller's lock would not be listed. */
 const hasUnfollowedCaller = ({ verdict, gaps }: Lock): boolean =>
   verdict === 'undecided' && gaps.some(({ kind }) => kind === 'holderNotFollowed');
 

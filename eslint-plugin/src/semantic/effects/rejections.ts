@@ -20,7 +20,7 @@ import { isPure } from './purity.ts';
 export function mayReject(call: CallExpression): boolean | null {
   if (isNamedAsLog(call) || isLogCall(call)) return false;
   const targets = valuesOf(call.callee, IMPORTS).map(({ node }) => node);
-  const functions = targets.flatMap((node) => (node && isFunction(node) ? node : []));
+  const functions = targets.filter((node) => !!node && isFunction(node));
   if (functions.some((fn) => letsErrorOut(fn))) return true;
   return functions.length > 0 && functions.length === targets.length ? false : null;
 }

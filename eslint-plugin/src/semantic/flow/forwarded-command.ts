@@ -27,10 +27,9 @@ export function findForwardedCommand(key: Node): ForwardedCommand | null {
     !contains(made, read) &&
     !logCallAround(read) &&
     calls.some((other) => other.arguments.some((one) => contains(one, read) && !contains(one, key)));
-  const sources = [
-    ...[key, made].flatMap(variableNamesIn).map(bindingOf),
-    findKeySource(key)?.variable,
-  ].flatMap((variable) => (variable?.scope.variableScope.block === fn ? variable : []));
+  const sources = [...[key, made].flatMap(variableNamesIn).map(bindingOf), findKeySource(key)?.variable]
+    .filter((variable) => !!variable)
+    .filter(({ scope }) => scope.variableScope.block === fn);
   if (!call || sources.length === 0 || sources.flatMap(readsOf).some(isHandedElsewhere)) return null;
   const [command] = targetsOf(call).functions.flatMap(commandsIn);
   return command ? { call, command } : null;

@@ -2,11 +2,11 @@
  * Runs request B through the program, in the same heap as A, for each caller of a lock. Reports a token that both store or that they keep in
  * one place. Every other lock leaves with a basis: the run, or the assumption that stands in for it.
  */
-import { isAcquiredElsewhere } from '../../../classify/acquired-elsewhere.ts';
 import { callStack } from '../../../explore/call-stack.ts';
 import { localSite } from '../../../explore/sites.ts';
 import type { Trace } from '../../../explore/trace.ts';
 import type { KeyOnPath } from '../../../lock/key-on-path.ts';
+import { isAcquiredElsewhere } from '../../../models/redis/server.ts';
 import type { Node } from '../../../syntax.ts';
 import { entryFunctionOf, findOwnRuns } from '../../closed-functions.ts';
 import type { KeyContext } from '../../context.ts';

@@ -103,7 +103,7 @@ function traceListedPieces(from: Node, own: string): Flow[] {
   const listed = new RegExp(`[[,]\\s*['"\`]${escapeRegExp(head)}\\W?['"\`]\\s*[\\],]`);
   const starts = searchPrograms(from, head, matching(listed))
     .flatMap((program) => nodesOfType(program, 'ArrayExpression'))
-    .flatMap(({ elements }) => elements.flatMap((element) => element ?? []))
+    .flatMap(({ elements }) => elements.filter((element) => element !== null))
     .filter((element) => stringValue(element)?.replace(/\W$/, '') === head);
   return traceValue(starts, () => true);
 }

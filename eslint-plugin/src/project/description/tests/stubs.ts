@@ -37,7 +37,7 @@ export function stubNamesOf(call: CallExpression): string[] {
   const imported =
     binder?.type === 'ImportSpecifier' ? binder.imported : binder?.type === 'Property' ? binder : null;
   const names = [imported ? propertyName(imported) : calleeName(call), target && functionName(target)];
-  return [...new Set(names.flatMap((name) => name ?? []))];
+  return [...new Set(names.filter((name) => typeof name === 'string'))];
 }
 
 /** True for a member of an object literal or class that may be a function. */
