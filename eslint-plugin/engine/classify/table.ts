@@ -1,6 +1,7 @@
 /**
  * The evidence table, for every language. SET NX also deduplicates, throttles and initialises, so each key is classified before it is
- * checked. The first matching row decides: the user's declarations, then behaviour, then names.
+ * checked. The first matching row decides: the user's declarations, then behaviour, then names. Evidence has to be the key's own, so a
+ * caller's lock word describes only the lock that it takes first.
  */
 import { annotationOf, isToken, matchesSetting, mayBeLock } from '../explore/candidates.ts';
 import { localSite } from '../explore/sites.ts';

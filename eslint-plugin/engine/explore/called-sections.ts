@@ -1,4 +1,7 @@
-/** Finds the locks that a run only passes through: a callee acquires, works and releases, and its caller has no part in that. */
+/**
+ * Finds the locks that a run only passes through: a callee acquires, works and releases, and its caller has no part in that. The
+ * callee's own file runs the exits and the refusal, so such a caller gets no faults.
+ */
 import type { Activation } from '../interpreter/scope.ts';
 import { leavesOf, type Value } from '../interpreter/values.ts';
 import { queriesOf, someInput } from '../models/databases/queries.ts';

@@ -1,4 +1,7 @@
-/** Runs two entries in sequence, for locks that one function acquires and another releases. */
+/**
+ * Runs two entries in sequence, for locks that one function acquires and another releases. Between two entries, the Redis model lets
+ * an unknown key match any other, so the pairs that would match by chance are left out.
+ */
 import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.ts';
 import {
   hasLockWord,

@@ -1,4 +1,7 @@
-/** Follows a command's reply through return values and comparisons. */
+/**
+ * Follows a command's reply through return values and comparisons. A dropped reply is reported at the outermost call whose result
+ * still differs, because the helpers below it have returned the reply correctly.
+ */
 import type { Activation } from '../interpreter/scope.ts';
 import { fingerprint, type Primitive, type Value } from '../interpreter/values.ts';
 import { isOutcome } from '../models/libraries/lease.ts';

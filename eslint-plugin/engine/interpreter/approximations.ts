@@ -1,4 +1,7 @@
-/** Records each guess where the interpreter makes it, and marks the value that it yields. `checkers/guesses/` judges them. */
+/**
+ * Records each guess where the interpreter makes it, and marks the value that it yields. `checkers/guesses/` judges them. An unknown
+ * input, unknown work and a flipped branch on them are no guesses, because each of their values can occur.
+ */
 import { uniquenessOf } from '../knowledge/generators.ts';
 import { isErrorSlot, isValueSlot } from '../knowledge/result-wrappers.ts';
 import { isOwnerName } from '../knowledge/vocabulary.ts';

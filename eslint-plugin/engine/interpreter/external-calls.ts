@@ -1,4 +1,7 @@
-/** Calls of functions whose code is not available. */
+/**
+ * Calls of functions whose code is not available. Such a function calls its callback once and returns the result, which covers
+ * `retry`, `withTimeout` and connection pools without a model for each.
+ */
 import { resultShapeOf } from '../knowledge/result-wrappers.ts';
 import {
   boundNames,

@@ -1,4 +1,6 @@
-/** A file in one run. Its top-level bindings are evaluated on first read. */
+/**
+ * A file in one run. Its top-level bindings are evaluated on first read. Unrelated code would otherwise use up the budget.
+ */
 import { getOrInsert } from '../groups.ts';
 import { boundNames, type Node, type Program, type TSESTree } from '../syntax.ts';
 import { keyName } from './classes.ts';

@@ -1,4 +1,7 @@
-/** What the branches taken so far imply about unknown values. It keeps a path consistent without a solver. */
+/**
+ * What the branches taken so far imply about unknown values. It keeps a path consistent without a solver. For example, `mode === 'a'`
+ * and `mode === 'b'` never both hold.
+ */
 import { bool, derivesFromListItem, isNullish, truth, type Unknown, type Value } from './values.ts';
 
 /** Decides `length === 0`, `0 < length` and `length < 1` for a list that is not empty. */

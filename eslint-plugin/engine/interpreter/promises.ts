@@ -1,4 +1,7 @@
-/** Promises and async functions on the simulated event loop. */
+/**
+ * Promises and async functions on the simulated event loop. They share its clock with the timers, because renewals must fire during
+ * the work.
+ */
 import { catchThrown, Stopped, Thrown, Yielded, type Flow } from './flow.ts';
 import { bodyBehind } from './generators.ts';
 import { TOO_DEEP, type Run } from './run.ts';

@@ -1,4 +1,7 @@
-/** The state of one run: the branches that it took and the events that it produced. */
+/**
+ * The state of one run: the branches that it took and the events that it produced. All comparisons use this one list of events, in
+ * which logs are marked: a log line handles a failed release, but does not stop the work after a failed renewal.
+ */
 import type { Node, Program } from '../syntax.ts';
 import type { CallSite } from './built-in/index.ts';
 import type { CallCost } from './call-budget.ts';

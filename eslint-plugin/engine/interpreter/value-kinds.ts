@@ -1,6 +1,6 @@
 /**
- * The kinds of symbolic value: concrete, freshly generated, or unknown.
- * Values with the same `id` are the same. Ids derive from source positions, so values can be compared across runs.
+ * The kinds of symbolic value: concrete, freshly generated, or unknown. Values with the same `id` are the same. Ids derive from source
+ * positions, so values can be compared across runs. With a global counter, one extra step would make the rest of two traces differ.
  */
 import type { ClassNode, FunctionNode, Node } from '../syntax.ts';
 import type { Activation, Scope } from './scope.ts';

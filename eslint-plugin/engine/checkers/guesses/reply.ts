@@ -1,4 +1,8 @@
-/** "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. */
+/**
+ * "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. A reply can get
+ * there as a negation, a missing token or a status, so it is not traced as a value. The run with the fault is compared with the run
+ * without it, and a call whose inputs differ has been informed of the reply.
+ */
 import { callStack, listSites, type Located } from '../../explore/call-stack.ts';
 import type { Trace } from '../../explore/trace.ts';
 import type { Activation } from '../../interpreter/scope.ts';

@@ -1,4 +1,7 @@
-/** Decides whether a lock is a section, a hold or a leadership, from all paths of the request that acquires it. */
+/**
+ * Decides whether a lock is a section, a hold or a leadership, from all paths of the request that acquires it. Where a lock has
+ * several acquires, the outermost callers decide, and among them the longest lifetime.
+ */
 import { creationKind } from '../../explore/commands.ts';
 import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.ts';
 import { describeCourse } from '../../lock/course.ts';

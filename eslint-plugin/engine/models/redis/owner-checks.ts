@@ -1,4 +1,8 @@
-/** Records what a script does with a key that its own request holds: what it compares, and that it failed to release it. */
+/**
+ * Records what a script does with a key that its own request holds: what it compares, and that it failed to release it. The
+ * interpreter lets a comparison with an unknown value succeed for the holder, so a run alone would miss a wrong token.
+ * `checkers/releases/` compares these records with the stored value as text.
+ */
 import { derivesFrom, type Value } from '../../interpreter/values.ts';
 import { commandSpec } from '../../knowledge/commands.ts';
 import { isOwnerName, isPartyName } from '../../knowledge/vocabulary.ts';

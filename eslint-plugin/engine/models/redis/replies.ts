@@ -1,4 +1,7 @@
-/** Converts raw replies to the form that each client returns. */
+/**
+ * Converts raw replies to the form that each client returns. The form matters: SET refuses with null and SETNX with 0, so `reply ===
+ * null` never detects a refused SETNX.
+ */
 import type { Run } from '../../interpreter/run.ts';
 import { clientReply, listOf, NULL, type Primitive, type Value } from '../../interpreter/values.ts';
 import {

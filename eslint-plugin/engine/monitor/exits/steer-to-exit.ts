@@ -1,4 +1,7 @@
-/** Finds a run in which a request takes a given exit while it holds the lock. */
+/**
+ * Finds a run in which a request takes a given exit while it holds the lock. It replays the path up to the acquire and then heads for
+ * the exit, so branches before the lock cost nothing.
+ */
 import type { Section } from '../../checkers/section/section.ts';
 import { execute } from '../../explore/execute.ts';
 import { lastCallCaughtBy } from '../../explore/failures.ts';
