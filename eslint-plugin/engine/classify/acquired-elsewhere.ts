@@ -26,7 +26,7 @@ import { mutationsOf, type KeyOnPath } from '../lock/key-on-path.ts';
 import { commandsWith, hasEffect, listKeyUses } from '../lock/uses.ts';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
 import { patternOf, sharedPattern } from '../models/redis/keys.ts';
-import { isAcquiredElsewhere, type Command, type KeyState } from '../models/redis/server.ts';
+import { isAcquiredElsewhere, type Command } from '../models/redis/server.ts';
 import { nodesWithin, type Node } from '../syntax.ts';
 import { isHold, isOwnerCheck } from './holds.ts';
 import { listLaterRequests } from './later-requests.ts';
