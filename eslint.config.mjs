@@ -1,7 +1,7 @@
 import eslintPlugin from 'eslint-plugin-eslint-plugin';
-import lockproof from 'eslint-plugin-lockproof';
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
+import lockproof from './eslint-plugin/src/index.ts';
 
 /** Type queries take most of a run on all files, so CI lints tests without types unless `FULL=1`. Editors and local runs apply every rule. */
 const SKIPPED_IN_CI = [

@@ -1,5 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
+import { SOURCE_CONDITION } from './scripts/build/manifest.ts';
+import { buildOnDemand } from './test/support/build-on-demand.ts';
 import { recordRuns } from './test/support/run-recorder.ts';
 import { Sequencer } from './test/support/sequencer.ts';
 import { V8_FLAGS } from './test/support/v8-flags.ts';
@@ -40,7 +42,8 @@ const exclude = [
 ];
 
 export default defineConfig({
-  plugins: [recordRuns],
+  plugins: [buildOnDemand, recordRuns],
+  ssr: { resolve: { conditions: [SOURCE_CONDITION] } },
   test: {
     // Many tests mostly wait for a server.
     maxWorkers: 2 * availableParallelism(),
@@ -48,8 +51,9 @@ export default defineConfig({
     sequence: { sequencer: Sequencer },
     // Tests lose leases on purpose. Listeners still receive these warnings.
     execArgv: ['--disable-warning=LockproofWarning', ...V8_FLAGS],
-    // Node loads the built packages itself, as it does for users. Vite would transform them for each worker.
-    server: { deps: { external: [/\/(?:eslint-plugin|engine|runtime)\/dist\//] } },
+    // Node loads the packages' source itself. Vite would transform it in each run, and slow down each call between modules.
+    server: { deps: { external: [/\/(?:eslint-plugin\/(?:engine|src)|runtime\/src)\//] } },
+    setupFiles: ['test/support/compile-cache.ts'],
     // Only stops a hanging test: a busy machine may take minutes, and a first run downloads a server.
     testTimeout: 600_000,
     hookTimeout: 600_000,

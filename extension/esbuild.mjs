@@ -1,8 +1,11 @@
 /** Bundles the extension into dist/: the client, the server, and what the server loads when it needs it. */
-import { copyFile, cp, readFile, rm } from 'node:fs/promises';
+import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { build } from 'esbuild';
-import { writeNotices } from './notices.mjs';
+import { ANALYSER_PLUGINS, BUNDLE, EDITOR_NODE } from '../scripts/build/esbuild.ts';
+import { copyGrammars } from '../scripts/build/grammars.ts';
+import { printNotices } from '../scripts/build/notices.ts';
+import { packTarball } from '../scripts/package/tarball.ts';
 import { copyChangelog, copyReadme, copyRulePages } from './pages.mjs';
 import { slimTypescript } from './slim-typescript.mjs';
 
@@ -13,13 +16,19 @@ const { version } = JSON.parse(await readFile(`${here}/package.json`, 'utf8'));
 const shareVendor = {
   name: 'share-vendor',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /\/vendor\.cjs$/ }, ({ kind }) =>
+    onResolve({ filter: /\/vendor\.ts$/ }, ({ kind }) =>
       kind === 'entry-point' ? null : { path: './vendor.js', external: true },
     ),
 };
 
-await rm(`${here}/dist`, { recursive: true, force: true });
+/** The server passes `loadFrontend` to the analyser, which therefore never imports the plugin's own parsers. */
+const omitReadyParsers = {
+  name: 'omit-ready-parsers',
+  setup: ({ onResolve }) => onResolve({ filter: /\/languages\/\w+\/ready\.ts$/ }, () => ({ external: true })),
+};
+
 const { metafile } = await build({
+  ...BUNDLE,
   absWorkingDir: here,
   entryPoints: {
     extension: 'src/client/extension.ts',
@@ -28,34 +37,31 @@ const { metafile } = await build({
     typescript: 'src/server/analysis/typescript.ts',
     frontends: 'src/server/analysis/frontends.ts',
     'eslint-levels': 'src/server/eslint/main.ts',
-    vendor: '../eslint-plugin/dist/support/vendor.cjs',
+    vendor: '../eslint-plugin/src/support/vendor.ts',
   },
   outdir: 'dist',
-  bundle: true,
   minify: true,
   charset: 'utf8', // an escape takes twice the bytes of a Chinese character
-  legalComments: 'none', // NOTICES.txt has the licences in full
-  platform: 'node',
-  target: 'node20',
+  target: EDITOR_NODE,
   format: 'cjs',
   supported: { 'dynamic-import': false }, // bundles that are loaded late are CommonJS, too
   external: ['vscode', 'pnpapi', './frontends.js'],
-  define: { 'process.env.LOCKPROOF_VERSION': JSON.stringify(version) },
-  // As they are before the plugin bundles them: tree-sitter has a file of its own for CommonJS.
+  define: {
+    'process.env.LOCKPROOF_VERSION': JSON.stringify(version),
+    'import.meta.dirname': '__dirname',
+    'import.meta.filename': '__filename',
+  },
   alias: {
-    'eslint-plugin-lockproof/languages': `${here}/../eslint-plugin/dist/languages/index.js`,
-    'web-tree-sitter': createRequire(import.meta.url).resolve('web-tree-sitter'),
+    'web-tree-sitter': createRequire(import.meta.url).resolve('web-tree-sitter'), // its file for CommonJS
     acorn: createRequire(import.meta.url).resolve('acorn'), // one copy for its CommonJS and ES importers
   },
-  plugins: [slimTypescript, shareVendor],
-  metafile: true,
-  logLevel: 'warning',
+  plugins: [...ANALYSER_PLUGINS, slimTypescript, shareVendor, omitReadyParsers],
 });
-await cp(`${here}/../eslint-plugin/dist/tree-sitter`, `${here}/dist/tree-sitter`, { recursive: true });
-const grammars = ['go', 'java', 'python'].map((name) => `../node_modules/tree-sitter-${name}/package.json`);
-await writeNotices([...Object.keys(metafile.inputs), ...grammars], here);
+await writeFile(`${here}/dist/NOTICES.txt`, printNotices(here, metafile, copyGrammars(`${here}/dist`)));
 await copyReadme(`${here}/README.md`, `${here}/dist/README.md`);
 await copyChangelog(`${here}/../CHANGELOG.md`, `${here}/dist/CHANGELOG.md`);
 await copyRulePages(`${here}/../eslint-plugin/docs/rules`, `${here}/dist/rules`);
 await copyFile(`${here}/../eslint-plugin/dist/config.schema.json`, `${here}/dist/config.schema.json`);
 await copyFile(`${here}/../LICENSE`, `${here}/LICENSE`);
+// The extension installs the runtime on request.
+await packTarball('runtime', `${here}/dist`);

@@ -1,9 +1,7 @@
 /** The pages as they are read inside the editor. */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { RULES } from 'eslint-plugin-lockproof/project';
-import { loadTypescript } from '../scripts/generate/load-typescript.mjs';
-
-const { removeDeadLinks } = await loadTypescript(new URL('../scripts/package/links.ts', import.meta.url));
+import { removeDeadLinks } from '../scripts/package/links.ts';
 
 export async function copyRulePages(from, to) {
   await mkdir(to, { recursive: true });

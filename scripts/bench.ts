@@ -43,9 +43,8 @@ if (!benchmark) {
 const { file, needsRivals, node } = benchmark;
 await npm(root, 'run', 'build');
 if (needsRivals) await npm(root, 'install', '--prefix', 'test/bench', '--omit=peer', '--no-package-lock');
-const loader = file.endsWith('.ts') ? ['--import', 'tsx'] : [];
 const [program, ...runner] = node ? ['npx', '--yes', `node@${node}`] : [process.execPath];
-const { status } = spawnSync(program, [...runner, ...loader, join('test/bench', file), ...args], {
+const { status } = spawnSync(program, [...runner, join('test/bench', file), ...args], {
   cwd: root,
   stdio: 'inherit',
 });

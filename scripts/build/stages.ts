@@ -1,64 +1,69 @@
 /** What the build reads, runs and writes. */
-import { execFileSync, execSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { compile } from './declarations.ts';
 import type { Stage } from './update.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
 
-const readJson = (path: string): unknown => JSON.parse(readFileSync(join(ROOT, path), 'utf8'));
-
-function compile(...projects: string[]): void {
-  const args = ['node_modules/typescript-7/bin/tsc', '--build', '--noCheck', ...projects];
-  execFileSync(process.execPath, args, { cwd: ROOT, stdio: 'inherit' });
-}
-
-/** Runs a workspace's `build` script, without the time that npm takes to start. */
-function bundle(workspace: string): void {
-  const { scripts } = readJson(`${workspace}/package.json`) as { scripts: { build: string } };
-  execSync(scripts.build, { cwd: join(ROOT, workspace), stdio: 'inherit' });
+function runScript(path: string): void {
+  execFileSync(process.execPath, [path], { cwd: ROOT, stdio: 'inherit' });
 }
 
 /** npm lists the installed versions in `.package-lock.json`. */
 const TOOLS = [
-  'scripts',
+  'scripts/build',
   'tsconfig.base.json',
-  'package.json',
+  'tsconfig.declarations.json',
   'package-lock.json',
   'node_modules/.package-lock.json',
 ];
-const PLUGIN = [...TOOLS, 'eslint-plugin', 'docs'];
+const PLUGIN = [...TOOLS, 'eslint-plugin', 'docs/languages.md'];
 const RUNTIME = [...PLUGIN, 'runtime'];
 
+const PLUGIN_TYPES = 'eslint-plugin/dist/types';
 const SHOP = 'examples/order-inventory';
-const { references } = readJson('tsconfig.build.json') as { references: { path: string }[] };
+const { references } = JSON.parse(readFileSync(join(ROOT, 'tsconfig.json'), 'utf8')) as {
+  references: { path: string }[];
+};
 const EXAMPLES = references
   .map(({ path }) => path)
   .filter((path) => path.startsWith('examples/') && path !== SHOP);
 
-/** The demo needs only the first three. So a full build of a clean checkout also shows that those are enough to build it. */
+/** Each stage stands after the one that it needs. */
 export const STAGES: readonly Stage[] = [
   {
     name: 'plugin',
     inputs: PLUGIN,
-    outputs: ['eslint-plugin/engine/dist', 'eslint-plugin/dist'],
+    outputs: ['eslint-plugin/dist'],
+    foreignOutput: PLUGIN_TYPES,
     build() {
-      compile('eslint-plugin');
-      bundle('eslint-plugin');
+      runScript('scripts/build/plugin.ts');
     },
   },
   {
     name: 'runtime',
+    needs: 'plugin',
     inputs: RUNTIME,
     outputs: ['runtime/dist'],
     build() {
-      compile('runtime', 'runtime/tsconfig.cjs.json');
-      bundle('runtime');
+      runScript('scripts/build/runtime.ts');
+    },
+  },
+  {
+    name: 'types',
+    needs: 'plugin',
+    inputs: PLUGIN,
+    outputs: [PLUGIN_TYPES],
+    build() {
+      runScript('scripts/build/plugin-types.ts');
     },
   },
   {
     name: 'shop',
-    inputs: [...RUNTIME, SHOP],
+    needs: 'runtime',
+    inputs: [...TOOLS, SHOP],
     outputs: [`${SHOP}/dist`],
     build() {
       compile(SHOP);
@@ -66,7 +71,8 @@ export const STAGES: readonly Stage[] = [
   },
   {
     name: 'examples',
-    inputs: [...RUNTIME, ...EXAMPLES],
+    needs: 'shop',
+    inputs: [...TOOLS, ...EXAMPLES],
     outputs: EXAMPLES.map((example) => `${example}/dist`),
     build() {
       compile(...EXAMPLES);
@@ -74,10 +80,11 @@ export const STAGES: readonly Stage[] = [
   },
   {
     name: 'extension',
-    inputs: [...RUNTIME, 'extension', 'CHANGELOG.md', 'LICENSE'],
+    needs: 'runtime',
+    inputs: [...RUNTIME, 'extension', 'scripts/package', 'CHANGELOG.md', 'LICENSE'],
     outputs: ['extension/dist', 'extension/LICENSE'],
     build() {
-      bundle('extension');
+      runScript('extension/esbuild.mjs');
     },
   },
 ];

@@ -1,36 +1,25 @@
 /** Runs each stage of the build, unless its inputs and outputs have the content that its last run recorded. */
 import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 
 export interface Stage {
   readonly name: string;
+  /** An earlier stage, without which this one cannot be built or used. */
+  readonly needs?: string;
   /** Files and folders, including the sources of the earlier stages that it uses. One too many only costs a build. */
   readonly inputs: readonly string[];
   readonly outputs: readonly string[];
+  /** A folder among the outputs that a later stage writes. */
+  readonly foreignOutput?: string;
   build(): void;
 }
 
 /** By path. */
 type Hashes = Readonly<Record<string, string>>;
 
-/** `buildInfo` is tsc's own record, which a type check changes without changing the output. */
-type State = Readonly<Record<'inputs' | 'outputs' | 'buildInfo', Hashes>>;
-
 /** What installing, building and packing leave among the sources. A package's licence is a copy of the root's. */
 const NO_SOURCE = /\/(?:node_modules|dist|LICENSE)$|\.(?:vsix|tgz)$/;
-const isBuildInfo = (path: string): boolean => path.endsWith('.tsbuildinfo');
 
 function listFiles(root: string, paths: readonly string[], skips?: (path: string) => boolean): string[] {
   return paths.flatMap((path) => {
@@ -52,44 +41,22 @@ function hashInputs(root: string, stages: readonly Stage[]): Hashes {
   return hashFiles(root, files);
 }
 
-function hashOutputs(root: string, { outputs }: Stage): Omit<State, 'inputs'> {
-  return {
-    outputs: hashFiles(root, listFiles(root, outputs, isBuildInfo)),
-    buildInfo: hashFiles(root, listFiles(root, outputs).filter(isBuildInfo)),
-  };
-}
-
-/** tsc writes only the outputs of changed sources. It neither restores a damaged output nor removes that of a deleted source. */
-function chooseBuild(last: State, now: State): 'none' | 'incremental' | 'clean' {
-  const hasChanged = (part: keyof State): boolean => !isDeepStrictEqual(last[part], now[part]);
-  const hasLostFile = (part: keyof State): boolean =>
-    Object.keys(last[part]).some((file) => !now[part][file]);
-  if (hasLostFile('inputs') || hasLostFile('outputs')) return 'clean';
-  if (!hasChanged('outputs')) return hasChanged('inputs') ? 'incremental' : 'none';
-  const hasCompiledEdit = hasChanged('inputs') && hasChanged('buildInfo');
-  return hasCompiledEdit ? 'incremental' : 'clean';
+/** A type check changes tsc's own record without changing the output. */
+function hashOutputs(root: string, { outputs, foreignOutput }: Stage): Hashes {
+  const files = listFiles(root, outputs, (path) => path === foreignOutput || path.endsWith('.tsbuildinfo'));
+  return hashFiles(root, files);
 }
 
 /** Returns false if there was nothing to do. */
 function updateStage(root: string, stage: Stage, inputs: Hashes): boolean {
   const record = join(root, 'node_modules/.cache/build', `${stage.name}.json`);
-  const now = { inputs, ...hashOutputs(root, stage) };
-  const kind = existsSync(record)
-    ? chooseBuild(JSON.parse(readFileSync(record, 'utf8')) as State, now)
-    : 'clean';
-  if (kind === 'none') return false;
+  const printState = (): string => JSON.stringify({ inputs, outputs: hashOutputs(root, stage) });
+  if (existsSync(record) && readFileSync(record, 'utf8') === printState()) return false;
 
-  if (kind === 'clean') {
-    for (const path of stage.outputs) rmSync(join(root, path), { recursive: true, force: true });
-  } else {
-    // tsc compares the content only of sources that are newer than its record, and a restored file may be older.
-    for (const file of Object.keys(now.buildInfo)) utimesSync(join(root, file), 1, 1);
-  }
+  for (const path of stage.outputs) rmSync(join(root, path), { recursive: true, force: true });
   stage.build();
-
   mkdirSync(dirname(record), { recursive: true });
-  writeFileSync(`${record}.new`, JSON.stringify({ inputs, ...hashOutputs(root, stage) }));
-  renameSync(`${record}.new`, record);
+  writeFileSync(record, printState());
   return true;
 }
 

@@ -1,9 +1,9 @@
 /** Prints what `engine/lock/` answers about one path of a key. */
 import { isAcquiredElsewhere, type Trace } from 'lockproof-engine';
-import type { Life } from '../../eslint-plugin/engine/dist/checkers/lifetime/index.js';
-import type { KeyOnPath } from '../../eslint-plugin/engine/dist/lock/key-on-path.js';
-import { compareKeys, readKey } from '../../eslint-plugin/engine/dist/lock/key.js';
-import { listWork } from '../../eslint-plugin/engine/dist/lock/work.js';
+import type { Life } from '../../eslint-plugin/engine/checkers/lifetime/index.ts';
+import type { KeyOnPath } from '../../eslint-plugin/engine/lock/key-on-path.ts';
+import { compareKeys, readKey } from '../../eslint-plugin/engine/lock/key.ts';
+import { listWork } from '../../eslint-plugin/engine/lock/work.ts';
 import { printBlock, printNode, printPlace } from './print.ts';
 
 export function printWork(trace: Trace, { keyState }: KeyOnPath): string[] {

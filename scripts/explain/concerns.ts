@@ -2,28 +2,28 @@
  * Lists what stands between a finding and a safe fix. The planner stops at an attempt's first obstacle, so each use of the key, each
  * command and the tests are also judged by themselves. What only a run of the fixed code would show stays unknown until there is a draft.
  */
-import { describeChange } from '../../eslint-plugin/dist/fixes/changes.js';
-import type { FixRequest } from '../../eslint-plugin/dist/fixes/index.js';
-import { matchCommand } from '../../eslint-plugin/dist/fixes/javascript/command/match/command.js';
-import { stringRef } from '../../eslint-plugin/dist/fixes/javascript/command/token-ref.js';
-import { fixerOf } from '../../eslint-plugin/dist/fixes/javascript/fixers.js';
-import { listCandidates } from '../../eslint-plugin/dist/fixes/javascript/index.js';
-import { findTestDoubts } from '../../eslint-plugin/dist/fixes/javascript/tests/index.js';
-import { selectLock } from '../../eslint-plugin/dist/fixes/javascript/token/selection.js';
-import { keepsCommand } from '../../eslint-plugin/dist/fixes/javascript/token/write.js';
-import { assessDraft } from '../../eslint-plugin/dist/fixes/plan/assess.js';
-import { withPlanBudget } from '../../eslint-plugin/dist/fixes/plan/budget.js';
-import { weighUses } from '../../eslint-plugin/dist/fixes/plan/concerns.js';
+import { describeChange } from '../../eslint-plugin/src/fixes/changes.ts';
+import type { FixRequest } from '../../eslint-plugin/src/fixes/index.ts';
+import { matchCommand } from '../../eslint-plugin/src/fixes/javascript/command/match/command.ts';
+import { stringRef } from '../../eslint-plugin/src/fixes/javascript/command/token-ref.ts';
+import { fixerOf } from '../../eslint-plugin/src/fixes/javascript/fixers.ts';
+import { listCandidates } from '../../eslint-plugin/src/fixes/javascript/index.ts';
+import { findTestDoubts } from '../../eslint-plugin/src/fixes/javascript/tests/index.ts';
+import { selectLock } from '../../eslint-plugin/src/fixes/javascript/token/selection.ts';
+import { keepsCommand } from '../../eslint-plugin/src/fixes/javascript/token/write.ts';
+import { assessDraft } from '../../eslint-plugin/src/fixes/plan/assess.ts';
+import { withPlanBudget } from '../../eslint-plugin/src/fixes/plan/budget.ts';
+import { weighUses } from '../../eslint-plugin/src/fixes/plan/concerns.ts';
 import {
   catchObstacle,
   Obstacle,
   type Caveat,
   type Draft,
-} from '../../eslint-plugin/dist/fixes/plan/draft.js';
-import { REASONS } from '../../eslint-plugin/dist/fixes/reasons.js';
-import { descriptionOf } from '../../eslint-plugin/dist/project/description/lock.js';
-import { PROJECT } from '../../eslint-plugin/dist/semantic/reach.js';
-import type { Span } from '../../eslint-plugin/dist/support/types.js';
+} from '../../eslint-plugin/src/fixes/plan/draft.ts';
+import { REASONS } from '../../eslint-plugin/src/fixes/reasons.ts';
+import { descriptionOf } from '../../eslint-plugin/src/project/description/lock.ts';
+import { PROJECT } from '../../eslint-plugin/src/semantic/reach.ts';
+import type { Span } from '../../eslint-plugin/src/support/types.ts';
 import { printBlock, printCallers, printSpan } from './print.ts';
 
 const printAt = (span: Span | null | undefined): string => (span ? ` at ${printSpan(span)}` : '');

@@ -1,9 +1,9 @@
 /** Analyses a file again, and records each decision of the engine with the functions that have made it. */
 import { analyze, type AnalysisResult, type Basis, type KeyState, type Trace } from 'lockproof-engine';
-import type { OpenFile } from '../../eslint-plugin/dist/project/interfaces.js';
-import type { Life } from '../../eslint-plugin/engine/dist/checkers/lifetime/index.js';
-import type { Observer } from '../../eslint-plugin/engine/dist/checkers/result/collector.js';
-import type { ClassifiedKey } from '../../eslint-plugin/engine/dist/classify/index.js';
+import type { OpenFile } from '../../eslint-plugin/src/project/interfaces.ts';
+import type { Life } from '../../eslint-plugin/engine/checkers/lifetime/index.ts';
+import type { Observer } from '../../eslint-plugin/engine/checkers/result/collector.ts';
+import type { ClassifiedKey } from '../../eslint-plugin/engine/classify/index.ts';
 import { printCallers } from './print.ts';
 
 interface Decision {

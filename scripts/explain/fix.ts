@@ -9,8 +9,8 @@
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { stringify } from 'yaml';
-import { planToApply, withRequest } from '../../eslint-plugin/dist/api/plans.js';
-import type { Span } from '../../eslint-plugin/dist/support/types.js';
+import { planToApply, withRequest } from '../../eslint-plugin/src/api/plans.ts';
+import type { Span } from '../../eslint-plugin/src/support/types.ts';
 import { printConcerns } from './concerns.ts';
 import { printSpan } from './print.ts';
 import { fail, openTarget } from './target.ts';

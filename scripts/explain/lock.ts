@@ -5,10 +5,10 @@
  */
 import { BASES, isAcquiredElsewhere, type KeyState, type Trace } from 'lockproof-engine';
 import type { Node } from 'lockproof-engine/syntax';
-import { locate } from '../../eslint-plugin/dist/semantic/sources.js';
-import { EVIDENCE_TEXTS } from '../../eslint-plugin/engine/dist/classify/evidence.js';
-import type { ClassifiedKey } from '../../eslint-plugin/engine/dist/classify/index.js';
-import { commandsOn } from '../../eslint-plugin/engine/dist/lock/key-on-path.js';
+import { locate } from '../../eslint-plugin/src/semantic/sources.ts';
+import { EVIDENCE_TEXTS } from '../../eslint-plugin/engine/classify/evidence.ts';
+import type { ClassifiedKey } from '../../eslint-plugin/engine/classify/index.ts';
+import { commandsOn } from '../../eslint-plugin/engine/lock/key-on-path.ts';
 import { printAnswers, printUses, printWork } from './answers.ts';
 import { recordDecisions, type Decisions, type RecordedReport } from './decisions.ts';
 import { printBlock, printNode, printPlace, shorten } from './print.ts';

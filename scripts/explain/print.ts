@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Node } from 'lockproof-engine/syntax';
-import { locate, textOf } from '../../eslint-plugin/dist/semantic/sources.js';
-import type { Span } from '../../eslint-plugin/dist/support/types.js';
+import { locate, textOf } from '../../eslint-plugin/src/semantic/sources.ts';
+import type { Span } from '../../eslint-plugin/src/support/types.ts';
 
 Error.stackTraceLimit = 40;
 
@@ -25,7 +25,7 @@ export const printNode = (node: Node): string =>
 export const printSpan = ({ path, range }: Span): string =>
   `${basename(path)}:${readFileSync(path, 'utf8').slice(0, range[0]).split('\n').length}`;
 
-const FRAME = /at (?:\S*?(\w+) (?:\[as \w+\] )?\()?\S*\/eslint-plugin\/(engine\/)?dist\/(\S+)\.js:/g;
+const FRAME = /at (?:\S*?(\w+) (?:\[as \w+\] )?\()?\S*\/eslint-plugin\/(engine|src)\/(\S+)\.ts:/g;
 
 /** The modules that only pass a decision on. */
 const PLUMBING = /(?:^|\/)(?:budget|collector|draft|execute|key-on-path|path|memoize|once|reads)$/;
@@ -35,8 +35,8 @@ const MAX_FRAMES = 3;
 export function printCallers({ stack = '' } = new Error()): string {
   const [inPlugin = ''] = /(?:\n(?!.*scripts.explain).*)+/.exec(stack) ?? [];
   return [...inPlugin.matchAll(FRAME)]
-    .flatMap(([, name, folder = 'src/', file = '']) =>
-      name && !PLUMBING.test(file) ? `${name} (${folder}${file}.ts)` : [],
+    .flatMap(([, name, folder = '', file = '']) =>
+      name && !PLUMBING.test(file) ? `${name} (${folder}/${file}.ts)` : [],
     )
     .slice(0, MAX_FRAMES)
     .join(' < ');

@@ -1,9 +1,9 @@
 /** Opens the place that a contributor names. The plugin's modules are loaded unbundled, so that a stack names their functions and files. */
 import { dirname, resolve } from 'node:path';
-import { Session } from '../../eslint-plugin/dist/api/session.js';
-import { summarizeFile } from '../../eslint-plugin/dist/api/summarize.js';
-import type { FileSummary } from '../../eslint-plugin/dist/project/records/index.js';
-import { canonicalPath } from '../../eslint-plugin/dist/workspace/canonical-path.js';
+import { Session } from '../../eslint-plugin/src/api/session.ts';
+import { summarizeFile } from '../../eslint-plugin/src/api/summarize.ts';
+import type { FileSummary } from '../../eslint-plugin/src/project/records/index.ts';
+import { canonicalPath } from '../../eslint-plugin/src/workspace/canonical-path.ts';
 
 export interface Target {
   readonly session: Session;

@@ -1,8 +1,8 @@
 /** Prints symbolic values and runs. */
 import type { Command, Trace } from 'lockproof-engine';
-import type { Step } from '../../eslint-plugin/engine/dist/explore/plan.js';
-import type { TraceEvent } from '../../eslint-plugin/engine/dist/interpreter/run.js';
-import type { Unknown, Value } from '../../eslint-plugin/engine/dist/interpreter/values.js';
+import type { Step } from '../../eslint-plugin/engine/explore/plan.ts';
+import type { TraceEvent } from '../../eslint-plugin/engine/interpreter/run.ts';
+import type { Unknown, Value } from '../../eslint-plugin/engine/interpreter/values.ts';
 import { printNode, printPlace, shorten } from './print.ts';
 
 export function printValue(value: Value, depth = 3): string {

@@ -1,11 +1,8 @@
 // What the extension's manifest, its texts and its READMEs say of settings, rules and languages, from their one source in the code.
 import plugin from 'eslint-plugin-lockproof';
-import { loadTypescript } from './load-typescript.mjs';
+import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.ts';
+import { SETTINGS } from '../../extension/src/protocol/settings.ts';
 import { between, table, WORDS } from './texts.mjs';
-
-const source = (name) => loadTypescript(new URL(`../../extension/src/protocol/${name}.ts`, import.meta.url));
-const { SETTINGS } = await source('settings');
-const { EDITOR_LANGUAGES } = await source('languages');
 
 const RULES = Object.entries(plugin.rules).sort(([a], [b]) => a.localeCompare(b));
 const textsOf = (language) => [

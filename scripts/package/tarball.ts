@@ -3,6 +3,7 @@ import { cpSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { printShippedManifest } from '../build/manifest.ts';
 import { removeDeadLinks } from './links.ts';
 import { npm } from './npm.ts';
 
@@ -27,6 +28,7 @@ export async function packTarball(workspace: string, destination: string): Promi
   const staged = await mkdtemp(join(tmpdir(), 'lockproof-pack-'));
   try {
     for (const file of files) cpSync(join(source, file), join(staged, file));
+    await writeFile(join(staged, 'package.json'), printShippedManifest(source));
     cpSync(join(root, 'LICENSE'), join(staged, 'LICENSE'));
     for (const page of files.filter((file) => file.endsWith('.md'))) {
       const text = await readFile(join(staged, page), 'utf8');

@@ -1,4 +1,4 @@
-/** `tsx scripts/tools/run.ts TOOL [ARGUMENT…]`: runs a tool of this folder's `package.json` in the current folder. */
+/** `node scripts/tools/run.ts TOOL [ARGUMENT…]`: runs a tool of this folder's `package.json` in the current folder. */
 import { spawnSync } from 'node:child_process';
 import { findTool } from './find-tool.ts';
 

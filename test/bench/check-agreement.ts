@@ -1,4 +1,4 @@
-/** `tsx test/bench/check-agreement.ts PROJECT…`: compares `lockproof check` with ESLint and with the editor's scan. */
+/** `node test/bench/check-agreement.ts PROJECT…`: compares `lockproof check` with ESLint and with the editor's scan. */
 import { basename, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import parser from '@typescript-eslint/parser';

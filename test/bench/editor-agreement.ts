@@ -1,4 +1,4 @@
-/** `tsx test/bench/editor-agreement.ts PROJECT…`: compares the editor's scan with `lockproof check` on the same files. */
+/** `node test/bench/editor-agreement.ts PROJECT…`: compares the editor's scan with `lockproof check` on the same files. */
 import { basename, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ScanProgress, ScanRequest } from '../../extension/src/protocol/messages.ts';

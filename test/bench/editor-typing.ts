@@ -1,5 +1,5 @@
 /**
- * `tsx test/bench/editor-typing.ts [FILE…]`: the server's CPU time per keystroke in a TypeScript file with imports, beside the
+ * `node test/bench/editor-typing.ts [FILE…]`: the server's CPU time per keystroke in a TypeScript file with imports, beside the
  * parse of that file by `@typescript-eslint/parser`. The default is a generated project. Linux only.
  */
 import { readFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * `tsx test/bench/editor-workspace.ts FOLDER FILE…`: scans a TypeScript project, then types in each file. Reports the server's CPU
+ * `node test/bench/editor-workspace.ts FOLDER FILE…`: scans a TypeScript project, then types in each file. Reports the server's CPU
  * time per keystroke, for the refresh after typing and for a key in lock code, and its peak memory. Run it with the Node that VS Code
  * ships. Linux only.
  */

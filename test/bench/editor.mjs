@@ -141,5 +141,4 @@ for (const [name, value, limit] of figures) {
 
 console.log('\nA project with imports');
 const typing = join(import.meta.dirname, 'editor-typing.ts');
-if (spawnSync(process.execPath, ['--import', 'tsx', typing], { stdio: 'inherit' }).status !== 0)
-  process.exitCode = 1;
+if (spawnSync(process.execPath, [typing], { stdio: 'inherit' }).status !== 0) process.exitCode = 1;

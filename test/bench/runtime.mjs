@@ -8,7 +8,7 @@ import { parseArgs, promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import { median } from '../../scripts/median.mjs';
-import { newToken } from '../../runtime/dist/cjs/token.js';
+import { newToken } from '../../runtime/src/token.ts';
 import { load, OURS, RAW, RIVALS } from './adapters/index.mjs';
 import { connect } from './lib/clients.mjs';
 import { clock, quantile } from './lib/clock.mjs';

@@ -11,7 +11,7 @@ import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Work } from '../../eslint-plugin/dist/project/cache/work.js';
+import type { Work } from '../../eslint-plugin/src/project/cache/work.ts';
 import { groupBy } from '../../eslint-plugin/src/support/groups.ts';
 import { check, lockproofHere } from '../eslint-plugin/cli/lockproof.ts';
 import { recordResults, recordWork, sumWork } from '../support/work.ts';

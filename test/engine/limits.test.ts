@@ -1,6 +1,6 @@
 /** The analysis ends on any input, and says where it gave up. */
 import { describe, expect, test } from 'vitest';
-import type { Host } from '../../eslint-plugin/engine/dist/index.js';
+import type { Host } from '../../eslint-plugin/engine/index.ts';
 import { analyzeFiles, textOf } from './project.ts';
 
 const lock = (work: string, name = 'ship'): string => `export async function ${name}(id) {

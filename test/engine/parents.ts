@@ -1,4 +1,4 @@
-import { childrenOf, type Node } from '../../eslint-plugin/engine/dist/syntax.js';
+import { childrenOf, type Node } from '../../eslint-plugin/engine/syntax.ts';
 
 /** As ESLint does before rules see a tree. */
 export function linkParents<Root extends Node>(root: Root): Root {

@@ -6,9 +6,9 @@ import {
   type AnalysisResult,
   type Helper,
   type Host,
-} from '../../eslint-plugin/engine/dist/index.js';
-import { NO_NAMES } from '../../eslint-plugin/engine/dist/models/index.js';
-import type { Node, Program } from '../../eslint-plugin/engine/dist/syntax.js';
+} from '../../eslint-plugin/engine/index.ts';
+import { NO_NAMES } from '../../eslint-plugin/engine/models/index.ts';
+import type { Node, Program } from '../../eslint-plugin/engine/syntax.ts';
 import { linkParents } from './parents.ts';
 
 const parse = (text: string): Program =>

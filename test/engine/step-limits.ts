@@ -1,5 +1,5 @@
 /** Analyses a program again and again with fewer steps. */
-import type { Host } from '../../eslint-plugin/engine/dist/index.js';
+import type { Host } from '../../eslint-plugin/engine/index.ts';
 import { analyzeFiles } from './project.ts';
 
 type Files = Parameters<typeof analyzeFiles>[0];

@@ -1,6 +1,6 @@
 /** What a trace records about each command, and which imported helpers it follows. */
 import { describe, expect, test } from 'vitest';
-import { argumentsOf, roleOf, type Command } from '../../eslint-plugin/engine/dist/index.js';
+import { argumentsOf, roleOf, type Command } from '../../eslint-plugin/engine/index.ts';
 import { analyzeFiles, textOf } from './project.ts';
 
 const inFunction = (body: string): string => `export async function ship(key, token, ms) { ${body} }`;

@@ -1,6 +1,6 @@
 /** A run over many files looks at the disk rarely, and an editor's request as often as before. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Batch } from '../../eslint-plugin/dist/eslint/batch.js';
+import { Batch } from '../../eslint-plugin/src/eslint/batch.ts';
 
 test.each([
   ['a file that comes again', '0.js', 0],

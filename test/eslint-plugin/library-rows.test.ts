@@ -1,7 +1,7 @@
 /** A row in the table of lock libraries is enough for its locks to be found. A new row needs a program here. */
 import { expect, test } from 'vitest';
-import { LIBRARIES } from '../../eslint-plugin/engine/dist/knowledge/libraries.js';
-import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
+import { LIBRARIES } from '../../eslint-plugin/engine/knowledge/libraries.ts';
+import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
 import { setUp } from './project/support.ts';
 
 /** The key has no lock word, so only the library shows that it is a lock. */

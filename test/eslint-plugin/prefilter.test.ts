@@ -3,7 +3,7 @@ import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
+import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
 import { plugin } from './plugin.ts';
 import { program } from './programs.ts';
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
+import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
 import { root } from './lint.ts';
 import { plugin } from './plugin.ts';
 

@@ -78,8 +78,11 @@ it('is at most 2.4 MB, with the runtime', () => {
 
 it('names the packages that it bundles, with their licences', () => {
   const notices = readFileSync(join(cwd, 'dist/NOTICES.txt'), 'utf8');
-  expect(notices).toContain(readFileSync(join(root, 'eslint-plugin/dist/vendor/LICENSES.txt'), 'utf8'));
   for (const name of [
+    'enhanced-resolve',
+    'ignore',
+    'luaparse',
+    'tree-sitter-go',
     'espree',
     '@typescript-eslint/typescript-estree',
     'typescript',

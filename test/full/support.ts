@@ -30,4 +30,4 @@ export const install = (path: string, packages: readonly string[]): Promise<unkn
   run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error', ...packages], { cwd: path });
 
 /** The arguments with which Node, in this repository, runs `npm run init` without its build, which would disturb other tests. */
-export const INIT = ['--import', 'tsx', 'scripts/init/run.ts', '--lang', 'en'];
+export const INIT = ['scripts/init/run.ts', '--lang', 'en'];

@@ -64,7 +64,7 @@ describe.each(clientKinds.map((kind) => [`${nameOf(kind)}, ${kind.topology}`, ki
 
 test('a closed cluster of node-redis rejects, and does not block the process', async () => {
   const child = join(import.meta.dirname, '../support/closed-cluster-child.ts');
-  const args = ['--import', 'tsx', child, urls.get('Cluster') ?? ''];
+  const args = ['--conditions=lockproof-source', child, urls.get('Cluster') ?? ''];
   const { stdout } = await promisify(execFile)(process.execPath, args, {
     timeout: 300_000,
     killSignal: 'SIGKILL',

@@ -1,6 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import type { Work } from '../../eslint-plugin/dist/project/cache/work.js';
-import type { Computation } from '../../eslint-plugin/dist/workspace/results.js';
+import type { Work } from '../../eslint-plugin/src/project/cache/work.ts';
+import type { Computation } from '../../eslint-plugin/src/workspace/results.ts';
 
 /** Each parse and each run of the interpreter that this thread makes during an action. */
 export async function recordWork(action: () => unknown): Promise<Work[]> {

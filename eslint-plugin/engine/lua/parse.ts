@@ -1,7 +1,7 @@
 /** Lua 5.1, the language of Redis scripts, from text to a syntax tree. */
+import luaparse from 'luaparse';
 import { memoizeByName } from '../memoize.ts';
 import type { lua } from './ast.ts';
-import luaparse from './luaparse.cjs';
 
 export type LuaParse =
   | { ok: true; chunk: lua.Chunk; comments: readonly lua.Comment[] }
@@ -27,7 +27,7 @@ const ENDS_WITH_BREAK = /\bbreak(?:\s|--\[(=*)\[[^]*?\]\1\]|--(?!\[=*\[).*[\r\n]
 function parseChunk(text: string): lua.Chunk {
   for (let source = text; ;) {
     try {
-      return luaparse.load().parse(source, OPTIONS);
+      return luaparse.parse(source, OPTIONS);
     } catch (error) {
       const { index = -1 } = error as { index?: number };
       if (source[index] !== ';' || !ENDS_WITH_BREAK.test(text.slice(0, index))) throw error;

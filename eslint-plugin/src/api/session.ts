@@ -1,10 +1,8 @@
 /** The state that all requests of a project share: its model, its configuration, its frontends and its unsaved texts. */
-import { join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { resolve } from 'node:path';
 import { markRead, track } from 'lockproof-engine/reads';
 import { javascriptFrontend, languageFrontend, type Frontend } from '../frontends/parse/index.ts';
 import { parseJavaScript } from '../frontends/parse/javascript.ts';
-import installFolder from '../install-folder.cjs';
 import { ProjectModel } from '../project/model.ts';
 import { buildConfigSchema } from '../rules/config-schema.ts';
 import { presetSettings } from '../rules/presets.ts';
@@ -29,10 +27,14 @@ class FrontendNeeded extends Interruption {
   }
 }
 
-async function loadPackagedFrontend(language: FrontendId): Promise<object> {
-  const { href } = pathToFileURL(join(installFolder.path, `${language}.js`));
-  return ((await import(href)) as { default: object }).default;
-}
+const PACKAGED_FRONTENDS = {
+  go: () => import('../languages/go/ready.ts'),
+  java: () => import('../languages/java/ready.ts'),
+  python: () => import('../languages/python/ready.ts'),
+};
+
+const loadPackagedFrontend = async (language: FrontendId): Promise<object> =>
+  (await PACKAGED_FRONTENDS[language]()).default;
 
 export class Session {
   readonly cache: ProjectCache;

@@ -1,14 +1,14 @@
 /** The last sentence of a message whose finding `eslint --fix` leaves: the command that fixes it, or the repair by hand. */
 import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.ts';
 import type { Fix } from '../fixes/result.ts';
-import installFolder from '../install-folder.cjs';
+import { INSTALL_FOLDER } from '../install-folder.ts';
 import { fill, inLanguage, type Text, type TextData } from '../support/text.ts';
 
 /** Plug'n'Play has no `node_modules/.bin` for npx to look in, and npx refuses a project whose `devEngines` names pnpm. */
 function findRunner(): string {
   if (process.versions.pnp) return 'yarn';
   // `--no` keeps npx from downloading a package of that name.
-  return /[\\/](?:\.pnpm|pnpm[\\/]store)[\\/]/.test(installFolder.path) ? 'pnpm exec' : 'npx --no';
+  return /[\\/](?:\.pnpm|pnpm[\\/]store)[\\/]/.test(INSTALL_FOLDER) ? 'pnpm exec' : 'npx --no';
 }
 
 export const PROGRAM = `${findRunner()} lockproof`;

@@ -1,10 +1,11 @@
 /** Builds an ESLint parser from a tree-sitter grammar and a frontend that lowers its tree to ESTree. */
+import { readFileSync } from 'node:fs';
 import type { Linter } from 'eslint';
 import type { Finding } from 'lockproof-engine';
 import { Language as Grammar, Parser, type Node as Syntax, type Tree as SyntaxTree } from 'web-tree-sitter';
+import { locateWasm } from '../install-folder.ts';
 import type { Node } from '../support/types.ts';
 import { mayContainLock } from '../workspace/prefilter.ts';
-import { readOwn } from '../workspace/files.ts';
 import { isTestFile } from '../workspace/settings.ts';
 import { DISK, type Files, type SourceContext } from '../frontends/files.ts';
 import type { Respelling } from '../frontends/respell.ts';
@@ -22,6 +23,8 @@ interface Options {
 }
 
 let started: Promise<void> | undefined;
+
+const readWasm = (name: string): Uint8Array<ArrayBuffer> => new Uint8Array(readFileSync(locateWasm(name)));
 
 export interface Frontend {
   /** As in `tree-sitter-go.wasm`. */
@@ -41,9 +44,8 @@ export interface Frontend {
 /** Runs `use` with a parse function, and then frees the trees, which live in WebAssembly memory. */
 type WithParser = <Result>(use: (parse: (text: string) => Syntax) => Result) => Result;
 
-/** @param folder the directory of the grammar and of tree-sitter itself */
-export async function loadParser(frontend: Frontend, folder: URL): Promise<Linter.Parser> {
-  const withParser = await loadGrammar(frontend, folder);
+export async function loadParser(frontend: Frontend): Promise<Linter.Parser> {
+  const withParser = await loadGrammar(frontend);
   const parse = (text: string, options: Options = {}): Node =>
     withParser((read) => lowerProgram(read(text), createTree(text), frontend, options));
   const traits: Traits = { throws: frontend.throws, language: describeLanguage(frontend, withParser) };
@@ -58,11 +60,11 @@ export async function loadParser(frontend: Frontend, folder: URL): Promise<Linte
   };
 }
 
-async function loadGrammar({ name, comment, respellings }: Frontend, folder: URL): Promise<WithParser> {
-  started ??= Parser.init({ wasmBinary: readOwn(new URL('web-tree-sitter.wasm', folder)) });
+async function loadGrammar({ name, comment, respellings }: Frontend): Promise<WithParser> {
+  started ??= Parser.init({ wasmBinary: readWasm('web-tree-sitter') });
   await started;
   const parser = new Parser();
-  parser.setLanguage(await Grammar.load(readOwn(new URL(`tree-sitter-${name}.wasm`, folder))));
+  parser.setLanguage(await Grammar.load(readWasm(`tree-sitter-${name}`)));
   const parseAs = (spelling: string, text: string): SyntaxTree => {
     let input = spelling;
     const tree = parser.parse((index) => input.slice(index));

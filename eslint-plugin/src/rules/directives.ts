@@ -1,5 +1,5 @@
 /** Comments that disable or configure rules: Lockproof's own, and ESLint's for the views that run without ESLint. */
-import pluginKit from '../frontends/lua/plugin-kit.cjs';
+import { vendor } from '../support/vendor.ts';
 import type { Message } from './define-rule.ts';
 import { formerRulesOf, movedFrom } from './former-rules.ts';
 import type { Range } from '../support/types.ts';
@@ -48,7 +48,7 @@ export function readDirectives(text: string, comments: readonly Comment[], under
   for (const { type, value: content, range } of comments) {
     const isOwn = OWN.test(content);
     if (!isOwn && (underEslint || !OF_ESLINT.test(content))) continue;
-    const parser = new (pluginKit.load().ConfigCommentParser)();
+    const parser = new (vendor.pluginKit().ConfigCommentParser)();
     const { label = '', value = '' } = parser.parseDirective(content.trim()) ?? {};
     const action = label.replace(/^(?:lockproof|eslint)-/, '');
     const names = Object.keys(parser.parseListConfig(value)).map((name) =>

@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import installFolder from '../install-folder.cjs';
+import { INSTALL_FOLDER } from '../install-folder.ts';
 import { lazy } from './once.ts';
 import type { Text } from './text.ts';
 
 /** The language server bundles the plugin and keeps the pages in `rules/`. */
 const findPages = lazy(() => {
-  const packaged = join(installFolder.path, '../docs/rules');
-  return pathToFileURL(existsSync(packaged) ? packaged : join(installFolder.path, 'rules')).href;
+  const packaged = join(INSTALL_FOLDER, '../docs/rules');
+  return pathToFileURL(existsSync(packaged) ? packaged : join(INSTALL_FOLDER, 'rules')).href;
 });
 
 /** Returns a `file:` URL. @param rule its name without the prefix */

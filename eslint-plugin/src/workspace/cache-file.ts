@@ -1,6 +1,7 @@
 /** One file of the cache on disk. A file that is damaged, unwritable or from another build counts as absent. */
 import {
   appendFileSync,
+  globSync,
   mkdirSync,
   readFileSync,
   renameSync,
@@ -9,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
-import installFolder from '../install-folder.cjs';
+import { INSTALL_FOLDER, IS_SOURCE } from '../install-folder.ts';
 import { lazy } from '../support/once.ts';
 import { digestOf } from './digest.ts';
 import { attempt, attemptOr } from './errors.ts';
@@ -30,14 +31,15 @@ export function findCacheFolder(homes: readonly string[]): string | undefined {
 
 const LOADED_AT = Date.now();
 
-/** Two builds may have one version number, so the bundles themselves are hashed. */
+/** Two builds may have one version number, so the code itself is hashed. */
 const identifyBuild = lazy(() => {
-  const { path } = installFolder;
-  const bundles = namesIn(path).filter((name) => name.endsWith('.js'));
-  if (bundles.some((name) => (changedAt(join(path, name)) ?? 0) > LOADED_AT))
+  const names = IS_SOURCE
+    ? globSync('../{engine,src}/**/*.ts', { cwd: INSTALL_FOLDER })
+    : namesIn(INSTALL_FOLDER).filter((name) => name.endsWith('.js'));
+  const files = names.toSorted().map((name) => join(INSTALL_FOLDER, name));
+  if (files.some((file) => (changedAt(file) ?? 0) > LOADED_AT))
     throw new Error('An upgrade has replaced the running code');
-  const digests = bundles.map((name) => digestOf(readFileSync(join(path, name))));
-  return [process.version, path, ...digests].join();
+  return [process.version, INSTALL_FOLDER, ...files.map((file) => digestOf(readFileSync(file)))].join();
 });
 
 export class CacheFile {

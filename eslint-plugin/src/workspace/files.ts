@@ -15,9 +15,6 @@ export const diskObserver: {
 /** Null if the file cannot be read. */
 export const readText = (path: string): string | null => attemptOr(null, () => readFileSync(path, 'utf8'));
 
-/** Reads a file that ships with the plugin. */
-export const readOwn = (file: URL): Uint8Array<ArrayBuffer> => new Uint8Array(readFileSync(file));
-
 /** A file's ctime in milliseconds; null if it is missing. */
 export const changedAt = (path: string): number | null => readStamp(path)?.[2] ?? null;
 

@@ -13,7 +13,7 @@ import { isObject, jsonAt, parseJsonc, parseJsonObject } from './json.ts';
 import { languageOfFile, LANGUAGES, needsFrontend } from './languages.ts';
 import { LAYOUT, type FileStore } from './store.ts';
 import { readAliases, type AliasMatcher } from './tsconfig.ts';
-import vendor from '../support/vendor.cjs';
+import { vendor } from '../support/vendor.ts';
 
 const EXTENSIONS = [...LANGUAGES.typescript.extensions, ...LANGUAGES.javascript.extensions];
 const OUTPUT_FOLDER = /^(?:dist|build|lib|out)(?:[\\/](?:esm|cjs|es|src))?(?=[\\/]|$)/;

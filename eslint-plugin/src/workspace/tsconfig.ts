@@ -2,7 +2,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import type { TsConfigJsonResolved } from 'get-tsconfig';
 import type { FileStore } from './store.ts';
-import vendor from '../support/vendor.cjs';
+import { vendor } from '../support/vendor.ts';
 
 /** Maps an import specifier to the paths that it may mean. */
 export type AliasMatcher = (specifier: string) => string[];

@@ -7,7 +7,7 @@ import { languageOfFile } from './languages.ts';
 import { textOf, type FileStore } from './store.ts';
 import { lazy } from '../support/once.ts';
 import { escapeRegExp } from '../support/regexp.ts';
-import vendor from '../support/vendor.cjs';
+import { vendor } from '../support/vendor.ts';
 
 const MANIFESTS = ['package.json', 'go.mod', 'pom.xml', 'build.gradle', 'pyproject.toml', 'requirements.txt'];
 const INSTALLED =

@@ -5,7 +5,7 @@ import {
   languageOfFile,
   LANGUAGES,
   needsFrontend,
-} from '../../../eslint-plugin/dist/api/internal.js';
+} from '../../../eslint-plugin/src/api/internal.ts';
 
 export { extractScripts, isComponent, languageOfFile, needsFrontend };
 

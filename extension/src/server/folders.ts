@@ -1,7 +1,7 @@
 /** Maps documents to paths and to workspace folders. */
 import { dirname, isAbsolute, join, parse, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { canonicalPath } from '../../../eslint-plugin/dist/api/internal.js';
+import { canonicalPath } from '../../../eslint-plugin/src/api/internal.ts';
 import { EDITOR_LANGUAGES, languageOfFile } from '../protocol/languages.ts';
 import { tryOrNull } from './cli.ts';
 

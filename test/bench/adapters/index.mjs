@@ -8,8 +8,7 @@ export async function load(id) {
   const [file, commit] = id.split('@');
   const { default: adapter } = await import(`./${file}.mjs`);
   if (!commit) return { id, ...adapter };
-  const { tsImport } = await import('tsx/esm/api');
-  const { loadReleasedRuntime } = await tsImport('../../support/released-runtime.ts', import.meta.url);
+  const { loadReleasedRuntime } = await import('../../support/released-runtime.ts');
   const released = adapter.on(loadReleasedRuntime(commit));
   return { id, ...released, name: `${adapter.name} @${commit}`, package: undefined };
 }

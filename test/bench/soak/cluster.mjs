@@ -1,14 +1,13 @@
 /** Three primaries with a replica each, which change roles and pass on slots in the ways that lose nothing. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tsImport } from 'tsx/esm/api';
+import { startTopology } from '../../support/topologies.ts';
+import { until } from '../../support/until.ts';
 import { between, pick } from '../lib/chance.mjs';
 
 /** Longer than any pause: a fail-over that nobody asked for may lose locks. */
 const NODE_TIMEOUT_MS = 5_000;
 
 export async function startCluster(ttlMs, locks) {
-  const { startTopology } = await tsImport('../../support/topologies.ts', import.meta.url);
-  const { until } = await tsImport('../../support/until.ts', import.meta.url);
   const cluster = await startTopology.Cluster('Redis 7.0');
   const nodes = cluster.shards.flatMap(({ primary, replica }) => [primary, replica]);
 

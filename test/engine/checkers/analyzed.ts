@@ -1,9 +1,9 @@
 /** Programs under the engine, as they stand: `// ! defect` ends each line that gets a finding. */
 import { parseForESLint } from '@typescript-eslint/parser';
 import { describe, expect, test } from 'vitest';
-import { analyze, type Defect, type AnalysisResult } from '../../../eslint-plugin/engine/dist/index.js';
-import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
-import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
+import { analyze, type Defect, type AnalysisResult } from '../../../eslint-plugin/engine/index.ts';
+import { NO_NAMES } from '../../../eslint-plugin/engine/models/index.ts';
+import type { Program } from '../../../eslint-plugin/engine/syntax.ts';
 import { linkParents } from '../parents.ts';
 
 /** What most examples begin with. */

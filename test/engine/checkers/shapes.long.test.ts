@@ -1,6 +1,6 @@
 /** Each mistake in each shape of a lock, and no report beside it: how a team lays out its code must not decide what it is told. */
 import { describe, expect, test } from 'vitest';
-import type { Defect } from '../../../eslint-plugin/engine/dist/index.js';
+import type { Defect } from '../../../eslint-plugin/engine/index.ts';
 import { isInShare } from '../../support/share.ts';
 import { judged, START } from './analyzed.ts';
 

@@ -1,6 +1,6 @@
 /** Request B runs the program in A's heap: what the two share is reported, and what keeps them apart is named. */
 import { describe, expect, test } from 'vitest';
-import { TOKEN_DEFECTS } from '../../../eslint-plugin/engine/dist/index.js';
+import { TOKEN_DEFECTS } from '../../../eslint-plugin/engine/index.ts';
 import { expectMarked, judged, START } from './analyzed.ts';
 
 /** A correct lock around some work, apart from what `token` holds. */

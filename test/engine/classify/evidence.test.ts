@@ -1,7 +1,7 @@
 /** Each program gets one verdict with its deciding reason, and exactly the listed findings. */
 import { describe, expect, test } from 'vitest';
-import { analyze, type AnalysisResult, type Host } from '../../../eslint-plugin/engine/dist/index.js';
-import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
+import { analyze, type AnalysisResult, type Host } from '../../../eslint-plugin/engine/index.ts';
+import { NO_NAMES } from '../../../eslint-plugin/engine/models/index.ts';
 import { expectMarked, judged, parse, START } from '../checkers/analyzed.ts';
 
 function verdictOf({ locks, undecided, rejected }: AnalysisResult): string {

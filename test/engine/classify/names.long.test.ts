@@ -1,6 +1,6 @@
 /** Behaviour ranks above names, and names match whole words. */
 import { expect, test } from 'vitest';
-import { hasLockWord, isMarkerWord } from '../../../eslint-plugin/engine/dist/knowledge/vocabulary.js';
+import { hasLockWord, isMarkerWord } from '../../../eslint-plugin/engine/knowledge/vocabulary.ts';
 import { isInShare } from '../../support/share.ts';
 import { judged } from '../checkers/analyzed.ts';
 

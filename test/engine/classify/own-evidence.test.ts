@@ -1,6 +1,6 @@
 /** A key is judged by what belongs to it: its own commands, the value of its own acquire, its own names, and a store that is Redis. */
 import { describe, expect, test } from 'vitest';
-import { BASES, type AnalysisResult } from '../../../eslint-plugin/engine/dist/index.js';
+import { BASES, type AnalysisResult } from '../../../eslint-plugin/engine/index.ts';
 import { expectMarked, judged, START } from '../checkers/analyzed.ts';
 import { analyzeFiles } from '../project.ts';
 

@@ -2,7 +2,7 @@
 import { parse } from 'espree';
 import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
-import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
+import type { Program } from '../../../eslint-plugin/engine/syntax.ts';
 import { program } from './program.ts';
 import { agree, interpret, interpretPaths, startReality, UNKNOWN, type Outcome } from './run-both.ts';
 

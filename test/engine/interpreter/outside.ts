@@ -1,17 +1,13 @@
 /** Runs functions of a program in a world that knows nothing but timers, to see what others would see of them. */
 import { parse } from '@typescript-eslint/parser';
-import { callValue } from '../../../eslint-plugin/engine/dist/interpreter/calls.js';
-import { serviceOf } from '../../../eslint-plugin/engine/dist/interpreter/services.js';
-import { Stopped, Thrown } from '../../../eslint-plugin/engine/dist/interpreter/flow.js';
-import { propertyOf } from '../../../eslint-plugin/engine/dist/interpreter/members.js';
-import { Files } from '../../../eslint-plugin/engine/dist/interpreter/files.js';
-import { Module } from '../../../eslint-plugin/engine/dist/interpreter/module.js';
-import {
-  Run,
-  type ExternalCall,
-  type Externals,
-} from '../../../eslint-plugin/engine/dist/interpreter/run.js';
-import { fingerprint, UNDEFINED, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
+import { callValue } from '../../../eslint-plugin/engine/interpreter/calls.ts';
+import { serviceOf } from '../../../eslint-plugin/engine/interpreter/services.ts';
+import { Stopped, Thrown } from '../../../eslint-plugin/engine/interpreter/flow.ts';
+import { propertyOf } from '../../../eslint-plugin/engine/interpreter/members.ts';
+import { Files } from '../../../eslint-plugin/engine/interpreter/files.ts';
+import { Module } from '../../../eslint-plugin/engine/interpreter/module.ts';
+import { Run, type ExternalCall, type Externals } from '../../../eslint-plugin/engine/interpreter/run.ts';
+import { fingerprint, UNDEFINED, type Value } from '../../../eslint-plugin/engine/interpreter/values.ts';
 import { linkParents } from '../parents.ts';
 
 interface Options {

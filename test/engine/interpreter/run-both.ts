@@ -2,20 +2,16 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { callValue } from '../../../eslint-plugin/engine/dist/interpreter/calls.js';
-import { Stopped, Thrown } from '../../../eslint-plugin/engine/dist/interpreter/flow.js';
-import { ownEntries, propertyOf } from '../../../eslint-plugin/engine/dist/interpreter/members.js';
-import { Files } from '../../../eslint-plugin/engine/dist/interpreter/files.js';
-import { Module } from '../../../eslint-plugin/engine/dist/interpreter/module.js';
-import { whenReady } from '../../../eslint-plugin/engine/dist/interpreter/promises.js';
-import {
-  Run,
-  type ExternalCall,
-  type Externals,
-} from '../../../eslint-plugin/engine/dist/interpreter/run.js';
-import type { Scope } from '../../../eslint-plugin/engine/dist/interpreter/scope.js';
-import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
-import { constant, UNDEFINED, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
+import { callValue } from '../../../eslint-plugin/engine/interpreter/calls.ts';
+import { Stopped, Thrown } from '../../../eslint-plugin/engine/interpreter/flow.ts';
+import { ownEntries, propertyOf } from '../../../eslint-plugin/engine/interpreter/members.ts';
+import { Files } from '../../../eslint-plugin/engine/interpreter/files.ts';
+import { Module } from '../../../eslint-plugin/engine/interpreter/module.ts';
+import { whenReady } from '../../../eslint-plugin/engine/interpreter/promises.ts';
+import { Run, type ExternalCall, type Externals } from '../../../eslint-plugin/engine/interpreter/run.ts';
+import type { Scope } from '../../../eslint-plugin/engine/interpreter/scope.ts';
+import type { Program } from '../../../eslint-plugin/engine/syntax.ts';
+import { constant, UNDEFINED, type Value } from '../../../eslint-plugin/engine/interpreter/values.ts';
 import { linkParents } from '../parents.ts';
 
 /** Stands for what the interpreter can't know. */

@@ -1,6 +1,6 @@
 /** What the engine relies on when a program runs without its surroundings. Each test says what a user would lose. */
 import { expect, test } from 'vitest';
-import { constant, FALSE } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
+import { constant, FALSE } from '../../../eslint-plugin/engine/interpreter/values.ts';
 import { load } from './outside.ts';
 
 test('an extra step in one run renames nothing that comes later: else all of it would look like a difference', () => {

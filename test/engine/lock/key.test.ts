@@ -1,6 +1,6 @@
 /** Two keys are the same, different or unknown. */
 import { expect, test } from 'vitest';
-import { bearsOnFix, compareKeys } from '../../../eslint-plugin/engine/dist/index.js';
+import { bearsOnFix, compareKeys } from '../../../eslint-plugin/engine/index.ts';
 import { judged, START } from '../checkers/analyzed.ts';
 
 test.each([

@@ -1,8 +1,8 @@
 /** What Lua does with known values, in the engine and on a real Redis. */
 import { expect, it } from 'vitest';
-import { raise, Thrown } from '../../../eslint-plugin/engine/dist/interpreter/flow.js';
-import { constant, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
-import { runScript } from '../../../eslint-plugin/engine/dist/lua/run.js';
+import { raise, Thrown } from '../../../eslint-plugin/engine/interpreter/flow.ts';
+import { constant, type Value } from '../../../eslint-plugin/engine/interpreter/values.ts';
+import { runScript } from '../../../eslint-plugin/engine/lua/run.ts';
 import { ownRedis } from '../../support/redis.ts';
 
 const { redis } = await ownRedis();

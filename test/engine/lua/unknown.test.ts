@@ -7,8 +7,8 @@ import {
   concat,
   unknown,
   type Value,
-} from '../../../eslint-plugin/engine/dist/interpreter/values.js';
-import { runScript } from '../../../eslint-plugin/engine/dist/lua/run.js';
+} from '../../../eslint-plugin/engine/interpreter/values.ts';
+import { runScript } from '../../../eslint-plugin/engine/lua/run.ts';
 
 const key = concat([constant('lock:'), unknown('id', 'parameter')]);
 const token = fresh('unique', 'token', 'perRequest');

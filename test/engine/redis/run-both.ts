@@ -1,12 +1,12 @@
 /** Runs the same commands on a real Redis and on the simulated one, each through a client in a small program. */
 import { parse } from '@typescript-eslint/parser';
 import type { Redis } from 'ioredis';
-import { findEntries } from '../../../eslint-plugin/engine/dist/explore/entries.js';
-import type { Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
-import { scanOf } from '../../../eslint-plugin/engine/dist/explore/prescan/scanned-files.js';
-import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
-import { startRun, execute, createContext } from '../../../eslint-plugin/engine/dist/explore/execute.js';
-import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
+import { findEntries } from '../../../eslint-plugin/engine/explore/entries.ts';
+import type { Value } from '../../../eslint-plugin/engine/interpreter/values.ts';
+import { scanOf } from '../../../eslint-plugin/engine/explore/prescan/scanned-files.ts';
+import type { Program } from '../../../eslint-plugin/engine/syntax.ts';
+import { startRun, execute, createContext } from '../../../eslint-plugin/engine/explore/execute.ts';
+import { NO_NAMES } from '../../../eslint-plugin/engine/models/index.ts';
 import { linkParents } from '../parents.ts';
 
 /** A command with its arguments, or several that run as one. */

@@ -46,7 +46,7 @@ test.each(['', '/go', '/java', '/python', '/project'])(
     const [workspace, plugin] = ['.', 'eslint-plugin'].map(
       (folder) => (JSON.parse(read(`${folder}/package.json`)) as { exports: Record<string, object> }).exports,
     );
-    const inWorkspace = JSON.stringify(plugin?.[`.${entry}`]).replaceAll('./dist/', './eslint-plugin/dist/');
+    const inWorkspace = JSON.stringify(plugin?.[`.${entry}`]).replaceAll('"./', '"./eslint-plugin/');
     expect(workspace?.[`./eslint-plugin${entry}`]).toEqual(JSON.parse(inWorkspace));
   },
 );

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { setFlagsFromString } from 'node:v8';
 import type { toJson } from '../../../eslint-plugin/src/cli/check/formats/json.ts';
-import { run as runInPlugin } from '../../../eslint-plugin/dist/cli/run.js';
+import { run as runInPlugin } from '../../../eslint-plugin/src/cli/run.ts';
 import { isPluginCommand, splitArguments } from '../../../eslint-plugin/src/cli/shared/commands.ts';
 import { Terminal } from '../../../eslint-plugin/src/cli/shared/terminal.ts';
 import { run as runInRuntime } from '../../../runtime/src/cli/run.ts';

@@ -1,6 +1,6 @@
 /** The script that replaces a renewal by a plain SET, on a real Redis. */
 import { expect, test } from 'vitest';
-import { KEEP_SCRIPT } from '../../../eslint-plugin/dist/project/description/uses/keep-script.js';
+import { KEEP_SCRIPT } from '../../../eslint-plugin/src/project/description/uses/keep-script.ts';
 import { ownRedis } from '../../support/redis.ts';
 
 const { redis } = await ownRedis();

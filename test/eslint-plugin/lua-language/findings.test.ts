@@ -1,6 +1,6 @@
 /** Which `.lua` files are surely wrong scripts of a lock, and which only look like one. */
 import { describe, expect, test } from 'vitest';
-import { findingsInFile } from '../../../eslint-plugin/dist/locks/lua-findings.js';
+import { findingsInFile } from '../../../eslint-plugin/src/locks/lua-findings.ts';
 
 interface Case {
   name: string;

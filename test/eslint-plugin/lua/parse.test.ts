@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { stringValue, type lua } from '../../../eslint-plugin/engine/dist/lua/ast.js';
-import { parseLua } from '../../../eslint-plugin/engine/dist/lua/parse.js';
+import { stringValue, type lua } from '../../../eslint-plugin/engine/lua/ast.ts';
+import { parseLua } from '../../../eslint-plugin/engine/lua/parse.ts';
 
 function literal(text: string): string {
   const parse = parseLua(`return ${text}`);

@@ -1,6 +1,6 @@
 /** Whatever text arrives, there is a verdict, and in time. */
 import { describe, expect, it } from 'vitest';
-import { analyzeScript } from '../../../eslint-plugin/engine/dist/lua/index.js';
+import { analyzeScript } from '../../../eslint-plugin/engine/lua/index.ts';
 
 const SEED = `
 local rcall, key, token = redis.call, KEYS[1], ARGV[1]

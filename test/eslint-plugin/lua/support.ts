@@ -1,4 +1,4 @@
-import { analyzeScript, type ScriptEffect } from '../../../eslint-plugin/engine/dist/lua/index.js';
+import { analyzeScript, type ScriptEffect } from '../../../eslint-plugin/engine/lua/index.ts';
 
 /** A script, and its analysis as `summary` writes it. */
 export interface ScriptCase {

@@ -1,6 +1,6 @@
 /** Scripts that delete or extend with no ownership check on some path, and nothing in them that might be one. */
 import { describe, expect, it } from 'vitest';
-import { analyzeScript } from '../../../eslint-plugin/engine/dist/lua/index.js';
+import { analyzeScript } from '../../../eslint-plugin/engine/lua/index.ts';
 import { summary, type ScriptCase } from './support.ts';
 
 const BLIND = ['DEL KEYS[1] unguarded'];

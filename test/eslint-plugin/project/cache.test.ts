@@ -5,9 +5,9 @@ import tsParser from '@typescript-eslint/parser';
 import { CancelledError } from 'eslint-plugin-lockproof/project';
 import { assert, expect, test } from 'vitest';
 import { markRead } from 'lockproof-engine/reads';
-import { once } from '../../../eslint-plugin/dist/support/once.js';
-import { Cache } from '../../../eslint-plugin/dist/workspace/cache.js';
-import { Inputs } from '../../../eslint-plugin/dist/workspace/inputs.js';
+import { once } from '../../../eslint-plugin/src/support/once.ts';
+import { Cache } from '../../../eslint-plugin/src/workspace/cache.ts';
+import { Inputs } from '../../../eslint-plugin/src/workspace/inputs.ts';
 import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
 
 const owner = (value: string): string => `export function ownerId() { return ${value}; }`;

@@ -4,8 +4,8 @@
  */
 import { createProject, parse, type Project } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { listParts, membersIn } from '../../../eslint-plugin/dist/frontends/parse/parts.js';
-import { loadVisitorKeys } from '../../../eslint-plugin/dist/frontends/parse/source-code.js';
+import { listParts, membersIn } from '../../../eslint-plugin/src/frontends/parse/parts.ts';
+import { loadVisitorKeys } from '../../../eslint-plugin/src/frontends/parse/source-code.ts';
 import { draw } from '../../../scripts/quality/draw.ts';
 import { isInShare } from '../../support/share.ts';
 import { listPrograms } from '../metamorphic/programs.ts';

@@ -1,7 +1,7 @@
 /** The cache of trees and analyses, with a capacity of 4 entries that may grow to 10. */
 import { expect, test } from 'vitest';
-import { Cache } from '../../../eslint-plugin/dist/workspace/cache.js';
-import type { Inputs } from '../../../eslint-plugin/dist/workspace/inputs.js';
+import { Cache } from '../../../eslint-plugin/src/workspace/cache.ts';
+import type { Inputs } from '../../../eslint-plugin/src/workspace/inputs.ts';
 
 const UNCHANGED = { revision: 0, hasChanged: () => false } as unknown as Inputs;
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { installedMajor, moduleTypeOf } from '../../../eslint-plugin/dist/workspace/packages.js';
+import { installedMajor, moduleTypeOf } from '../../../eslint-plugin/src/workspace/packages.ts';
 import { untilFileClockTicks } from '../../support/file-clock.ts';
 
 let folder: string;

@@ -2,8 +2,8 @@
 import * as fc from 'fast-check';
 import { compilePatterns } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import vendor from '../../../eslint-plugin/dist/support/vendor.cjs';
-import { hashWords, hasWord, readWords } from '../../../eslint-plugin/dist/workspace/words.js';
+import { vendor } from '../../../eslint-plugin/src/support/vendor.ts';
+import { hashWords, hasWord, readWords } from '../../../eslint-plugin/src/workspace/words.ts';
 
 const joined = (pieces: readonly string[], maxLength: number): fc.Arbitrary<string> =>
   fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength }).map((parts) => parts.join(''));

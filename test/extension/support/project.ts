@@ -32,7 +32,7 @@ export interface Project {
 /** A shop of 12 files, in which one function acquires a lock and another releases it, for callers in other files and tests. */
 export const createShop = (packages: readonly string[] = []): Project =>
   createProject(
-    ['typescript', 'typescript-7', 'vitest', 'tsx', '@types/node', ...packages],
+    ['typescript', 'typescript-7', 'vitest', '@types/node', ...packages],
     join(all, 'split-lock'),
   );
 

@@ -1,9 +1,12 @@
 /** `lockproof prove` finds what is wrong with a lock, whatever its functions are called. */
 import type { ChildProcess } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { startRedisServer } from 'lockproof/testing';
 import { describe, expect, test } from 'vitest';
 import { readSignature } from '../../../runtime/src/cli/prove/signature.ts';
+import { unpacked } from '../../../scripts/npm-package.mjs';
 import { ownRedis } from '../../support/redis.ts';
 import { until } from '../../support/until.ts';
 import { lockproof, lockproofHere, type Run } from '../../eslint-plugin/cli/lockproof.ts';
@@ -97,7 +100,7 @@ test.for(['{}', '{"type":"module"}'])(
   'TypeScript in a project with %s, which imports more of it',
   async (manifest) => {
     const ending = manifest.includes('module') ? '.js' : '';
-    const folder = project(['ioredis', 'tsx'], {
+    const folder = project(['ioredis'], {
       'package.json': manifest,
       'src/redis.ts':
         "import { Redis } from 'ioredis';\nexport enum Db { Main }\nexport const redis = new Redis(process.env.REDIS_URL!, { db: Db.Main });\n",
@@ -105,6 +108,7 @@ test.for(['{}', '{"type":"module"}'])(
 export const lock = async (key: string): Promise<boolean> => (await redis.set(key, 'x', 'PX', 9_000, 'NX')) === 'OK';
 export const unlock = (key: string): Promise<number> => redis.del(key);\n`,
     });
+    symlinkSync(await unpacked('tsx@4.23.18'), join(folder, 'node_modules/tsx'));
     const run = await lockproof(['prove', 'src/lock.ts', '--only', 'founding', '--json'], { cwd: folder });
     expect(run.stderr).toBe('');
     expect(named(proofOf(run), 'broken')).toEqual(['founding']);

@@ -1,7 +1,7 @@
 /** Analyses files on the main thread, and adds worker threads once a run proves long enough to repay their start. */
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
-import installFolder from '../../install-folder.cjs';
+import { INSTALL_FOLDER, IS_SOURCE } from '../../install-folder.ts';
 import type { AnalyzerSetup, FileReport } from './analyzer.ts';
 import type { SourceFile } from './discover.ts';
 import type { RunContext } from './run.ts';
@@ -42,7 +42,8 @@ export async function analyzeFiles(files: readonly SourceFile[], context: RunCon
   const results: Uint8Array[] = [];
   const addWorker = (): void => {
     const { Worker } = process.getBuiltinModule('node:worker_threads');
-    const worker = new Worker(join(installFolder.path, 'check-worker.js'), { workerData: job });
+    const entry = join(INSTALL_FOLDER, IS_SOURCE ? 'cli/check/worker.ts' : 'check-worker.js');
+    const worker = new Worker(entry, { workerData: job });
     worker.on('error', () => undefined);
     worker.on('message', (message: WorkerMessage) => {
       if (message instanceof Uint8Array) results.push(message);

@@ -1,11 +1,11 @@
 /** Reads the installed rule pages and language guides. All rule pages share one structure. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import installFolder from '../../install-folder.cjs';
+import { INSTALL_FOLDER, IS_SOURCE } from '../../install-folder.ts';
 
 /** Returns the section on Go, Java or Python of the page that they share. */
 export const readGuide = (language: string): string =>
-  readFileSync(join(installFolder.path, 'languages.md'), 'utf8')
+  readFileSync(join(INSTALL_FOLDER, IS_SOURCE ? '../../docs' : '.', 'languages.md'), 'utf8')
     .split(/^## /m)
     .find((section) => /^\w+/.exec(section)?.[0].toLowerCase() === language) ?? '';
 

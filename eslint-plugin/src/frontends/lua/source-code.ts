@@ -1,9 +1,9 @@
 /** A `.lua` file as ESLint handles it: text, tree, and the comments that configure rules. */
-import pluginKit from './plugin-kit.cjs';
 import { LINE_END, type Loc, type LuaChunk, type LuaComment } from './tree.ts';
 import { lazy } from '../../support/once.ts';
+import { vendor } from '../../support/vendor.ts';
 
-type Kit = ReturnType<typeof pluginKit.load>;
+type Kit = ReturnType<typeof vendor.pluginKit>;
 type DisableDirective = InstanceType<Kit['Directive']>;
 
 /** The part of the source code object that rules use. */
@@ -29,7 +29,7 @@ export const createLuaSourceCode = (text: string, ast: LuaChunk): LuaSourceCode 
 
 /** The class is defined lazily, because its base class is loaded at the first `.lua` file. */
 const defineClass = lazy((): LuaSourceCodeClass => {
-  const { ConfigCommentParser, Directive, TextSourceCodeBase, VisitNodeStep } = pluginKit.load();
+  const { ConfigCommentParser, Directive, TextSourceCodeBase, VisitNodeStep } = vendor.pluginKit();
   const comments = new ConfigCommentParser();
   const directiveIn = ({ value }: LuaComment): ReturnType<typeof comments.parseDirective> =>
     comments.parseDirective(value.trim());

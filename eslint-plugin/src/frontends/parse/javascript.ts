@@ -4,7 +4,7 @@ import { lazy } from '../../support/once.ts';
 import type { Text } from '../../support/text.ts';
 import type { Program } from '../../support/types.ts';
 import { HeapError, ParseError } from '../../workspace/errors.ts';
-import vendor from '../../support/vendor.cjs';
+import { vendor } from '../../support/vendor.ts';
 import { exceedsHeap, isTooDeep } from './limits.ts';
 import { LineMap } from './lines.ts';
 

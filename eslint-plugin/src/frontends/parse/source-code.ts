@@ -3,7 +3,7 @@ import { untracked } from 'lockproof-engine/reads';
 import { lazy } from '../../support/once.ts';
 import { walk } from '../../support/walk.ts';
 import type { Calls, Node, Program, Range, Scope, SourceCode, TSESTree } from '../../support/types.ts';
-import vendor from '../../support/vendor.cjs';
+import { vendor } from '../../support/vendor.ts';
 import { countLeading, LazyLocation, LINE_BREAK, LineMap } from './lines.ts';
 import { tokenize } from './tokens.ts';
 

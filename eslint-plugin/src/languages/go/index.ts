@@ -14,5 +14,4 @@ const go: Frontend = {
   createDialect: createGoDialect,
 };
 
-/** @param folder the directory of the tree-sitter grammars */
-export const loadGo = (folder: URL): Promise<Linter.Parser> => loadParser(go, folder);
+export const loadGo = (): Promise<Linter.Parser> => loadParser(go);

@@ -1,6 +1,6 @@
 /** The loaded parser for `.go` files, for use in an ESLint config. */
-import { loadGo } from 'eslint-plugin-lockproof/languages';
+import { loadGo } from './index.ts';
 
-const parser = await loadGo(new URL('./tree-sitter/', import.meta.url));
+const parser = await loadGo();
 
 export { parser as default };

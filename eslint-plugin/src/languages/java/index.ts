@@ -14,5 +14,4 @@ const java: Frontend = {
   createDialect: createJavaDialect,
 };
 
-/** @param folder the directory of the tree-sitter grammars */
-export const loadJava = (folder: URL): Promise<Linter.Parser> => loadParser(java, folder);
+export const loadJava = (): Promise<Linter.Parser> => loadParser(java);

@@ -1,6 +1,6 @@
 /** The loaded parser for `.java` files, for use in an ESLint config. */
-import { loadJava } from 'eslint-plugin-lockproof/languages';
+import { loadJava } from './index.ts';
 
-const parser = await loadJava(new URL('./tree-sitter/', import.meta.url));
+const parser = await loadJava();
 
 export { parser as default };

@@ -17,5 +17,4 @@ const python: Frontend = {
   createDialect: createPythonDialect,
 };
 
-/** @param folder the directory of the tree-sitter grammars */
-export const loadPython = (folder: URL): Promise<Linter.Parser> => loadParser(python, folder);
+export const loadPython = (): Promise<Linter.Parser> => loadParser(python);

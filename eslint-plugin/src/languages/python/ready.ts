@@ -1,6 +1,6 @@
 /** The loaded parser for `.py` files, for use in an ESLint config. */
-import { loadPython } from 'eslint-plugin-lockproof/languages';
+import { loadPython } from './index.ts';
 
-const parser = await loadPython(new URL('./tree-sitter/', import.meta.url));
+const parser = await loadPython();
 
 export { parser as default };

@@ -1,6 +1,4 @@
 /** Entry point of the bundle for Go, Java and Python, which loads with the first such file that may contain a lock. */
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { loadGo, loadJava, loadPython } from 'eslint-plugin-lockproof/languages';
 import type { FrontendId } from 'eslint-plugin-lockproof/project';
 
@@ -8,4 +6,4 @@ const LOADERS = { go: loadGo, java: loadJava, python: loadPython };
 const loaded: Partial<Record<FrontendId, Promise<object>>> = {};
 
 export const loadFrontend = (language: FrontendId): Promise<object> =>
-  (loaded[language] ??= LOADERS[language](pathToFileURL(`${join(__dirname, 'tree-sitter')}/`)));
+  (loaded[language] ??= LOADERS[language]());

@@ -1,6 +1,6 @@
 /** The messages of the runtime's install. */
 import { message } from 'eslint-plugin-lockproof/text';
-import { MIN_NODE_MAJOR } from '../../../../eslint-plugin/dist/api/internal.js';
+import { MIN_NODE_MAJOR } from '../../../../eslint-plugin/src/api/internal.ts';
 import { DOCKER_TEXTS, INSTALL_TEXTS } from '../cli.ts';
 
 export const catalog = {

@@ -27,6 +27,9 @@ const OPTIONS = {
   target: 'es2023',
   module: 'preserve',
   moduleDetection: 'force',
+  // The runtime's types come from its source.
+  customConditions: ['lockproof-source'],
+  allowImportingTsExtensions: true,
 };
 
 /** After a syntax error in any file, the compiler checks no types. The error in this file shows that it has. */
