@@ -6,8 +6,7 @@ import { between, table, WORDS } from './texts.mjs';
 
 const RULES = Object.entries(plugin.rules).sort(([a], [b]) => a.localeCompare(b));
 const textsOf = (language) => [
-  ...Object.entries(SETTINGS).flatMap(([name, { description, deprecated, choices = {} }]) => [
-    ...(deprecated ? [[`settings.${name}.deprecated`, deprecated[language]]] : []),
+  ...Object.entries(SETTINGS).flatMap(([name, { description, choices = {} }]) => [
     [`settings.${name}`, description[language]],
     ...Object.entries(choices).map(([value, text]) => [`settings.${name}.${value}`, text[language]]),
   ]),
@@ -36,7 +35,7 @@ export function manifest(text) {
   return JSON.stringify(json, null, 2);
 }
 
-function property(name, { default: value, choices, deprecated, schema }) {
+function property(name, { default: value, choices, schema }) {
   return {
     scope: 'resource',
     type: Array.isArray(value) ? 'array' : typeof value,
@@ -46,7 +45,6 @@ function property(name, { default: value, choices, deprecated, schema }) {
       enum: Object.keys(choices),
       markdownEnumDescriptions: Object.keys(choices).map((choice) => `%settings.${name}.${choice}%`),
     }),
-    ...(deprecated && { markdownDeprecationMessage: `%settings.${name}.deprecated%` }),
     ...schema,
     ...(name === 'rules' && { properties: levelsByRule(schema.additionalProperties) }),
   };
@@ -66,8 +64,7 @@ export const manifestTexts = (language) => (text) => {
 
 /** A README with the table of settings. */
 export const settingsTable = (language) => (text) => {
-  const current = Object.entries(SETTINGS).filter(([, { deprecated }]) => !deprecated);
-  const rows = current.map(([name, { default: value, description, choices }]) => {
+  const rows = Object.entries(SETTINGS).map(([name, { default: value, description, choices }]) => {
     const values = Object.entries(choices ?? {}).map(([choice, what]) => `\`${choice}\`: ${what[language]}`);
     return [
       `\`lockproof.${name}\``,

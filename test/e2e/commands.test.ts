@@ -5,12 +5,7 @@ import { ownVscode } from './workbench/vscode.ts';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 
-const vscode = await ownVscode({
-  keybindings: [
-    { key: 'ctrl+alt+1', command: 'lockproof.clearScanResults' },
-    { key: 'ctrl+alt+2', command: 'lockproof.openRulePage' },
-  ],
-});
+const vscode = await ownVscode();
 
 it('scans all files, repairs the open one, and shows the log', async () => {
   const project = createProject();
@@ -34,11 +29,4 @@ it('scans all files, repairs the open one, and shows the log', async () => {
     .locator('.part.panel option:checked', { hasText: /^Lockproof$/ })
     .first()
     .waitFor({ state: 'attached' });
-
-  // Deprecated commands are not in the palette.
-  await workbench.page.keyboard.press('Control+Alt+1');
-  await workbench.waitForProblems('lockproof', []);
-  await workbench.page.keyboard.press('Control+Alt+2');
-  await workbench.choose('lockproof/no-blind-renew');
-  await workbench.webview.locator('h1', { hasText: 'lockproof/no-blind-renew' }).waitFor();
 });

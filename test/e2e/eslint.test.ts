@@ -31,10 +31,6 @@ it('shows no finding twice, and none in a file that ESLint ignores', async () =>
   await workbench.openFile('old.ts');
   await workbench.waitForLanguageStatus(/ESLint ignores this file/);
   await workbench.waitForProblems('lockproof', []);
-
-  await workbench.openFile('stock.ts');
-  project.write('.vscode/settings.json', '{ "lockproof.hideDuplicates": false }');
-  await workbench.waitForProblems('lockproof', FOUND);
 });
 
 describe('saving beside another provider of source.fixAll, whose edits move lines', () => {

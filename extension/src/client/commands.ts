@@ -12,7 +12,6 @@ import {
 import { ExecuteCommandRequest, type Position } from 'vscode-languageclient/node';
 import { DebugInfoRequest, type FindingParams, type RepairByHand } from '../protocol/messages.ts';
 import { EXPLAIN, FIX_FINDING, LOCKPROOF, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.ts';
-import { deprecatedCommands } from './deprecated.ts';
 import { openExample } from './example.ts';
 import {
   annotateLock,
@@ -25,6 +24,7 @@ import {
   runOnLock,
 } from './fixes.ts';
 import type { Row } from './locks/rows.ts';
+import { openRulePage } from './rule-pages.ts';
 import { addRuntime } from './runtime.ts';
 import type { WorkspaceScan } from './scan.ts';
 import type { Server } from './server.ts';
@@ -39,7 +39,6 @@ export function registerCommands(
 ): Disposable[] {
   const handlers: Record<string, (...values: never[]) => unknown> = {
     scanWorkspace: () => scan.run(),
-    ...deprecatedCommands(context, scan),
     fixAll: () => fixAll(server),
     fixWorkspace: async () => (await scan.complete()) && fixWorkspace(server),
     fixFinding: (uri: string, position: Position, id?: string) => fixFinding(server, uri, position, id),
@@ -53,6 +52,7 @@ export function registerCommands(
     explain: (explanation: { repair?: RepairByHand }) => explain(server, explanation),
     reviewFix,
     openExample,
+    openRulePage: (rule: string) => openRulePage(rule, context.extensionUri),
     restartServer: () => server.restart(),
     showOutput: () => {
       log.show();

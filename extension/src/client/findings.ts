@@ -1,5 +1,5 @@
 /** Merges the findings of open documents and of the scan into one diagnostic collection. */
-import { languages, Uri, workspace, type Diagnostic, type Disposable } from 'vscode';
+import { languages, Uri, type Diagnostic, type Disposable } from 'vscode';
 import { LOCKPROOF, withoutPrefix } from '../protocol/names.ts';
 import { ruleOf, withoutDuplicates } from './duplicates.ts';
 import { pageOf } from './rule-pages.ts';
@@ -16,11 +16,6 @@ export class Findings implements Disposable {
   // Our own updates fire this event too. `#update` ends the loop, because it skips unchanged lists.
   readonly #listener = languages.onDidChangeDiagnostics(({ uris }) => {
     uris.forEach(this.#show);
-  });
-
-  readonly #settingsListener = workspace.onDidChangeConfiguration((change) => {
-    if (change.affectsConfiguration(`${LOCKPROOF}.hideDuplicates`))
-      [...this.open.uris(), ...this.scanned.uris()].forEach(this.#show);
   });
 
   /** @param extension the extension's folder, which contains the rule pages */
@@ -49,7 +44,6 @@ export class Findings implements Disposable {
 
   dispose(): void {
     this.#listener.dispose();
-    this.#settingsListener.dispose();
     this.#shown.dispose();
   }
 
@@ -61,9 +55,7 @@ export class Findings implements Disposable {
     const found = this.#of(uri);
     const shown = this.#shown.get(uri) ?? [];
     if (found.length === 0 && shown.length === 0) return;
-    const next = workspace.getConfiguration(LOCKPROOF, uri).get('hideDuplicates')
-      ? withoutDuplicates(found, languages.getDiagnostics(uri))
-      : found;
+    const next = withoutDuplicates(found, languages.getDiagnostics(uri));
     if (next.length === shown.length && next.every((finding, index) => finding === shown[index])) return;
     this.#shown.set(uri, next);
   }

@@ -172,7 +172,7 @@ export function showSource(uri: string, range?: Range): ReturnType<typeof window
   });
 }
 
-/** A hover stays open after a click on its link, and would cover the result. Older versions of VS Code lack this command. */
+/** A hover stays open after a click on its link, and would cover the result. */
 export async function hideHover(): Promise<void> {
-  await commands.executeCommand('editor.action.hideHover').then(undefined, () => undefined);
+  await commands.executeCommand('editor.action.hideHover');
 }

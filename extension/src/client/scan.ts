@@ -83,12 +83,6 @@ export class WorkspaceScan implements Disposable {
     await showSummary(result);
   }
 
-  async clear(): Promise<void> {
-    this.#isActive = false;
-    this.#clearResults();
-    await this.#sendFiles();
-  }
-
   dispose(): void {
     clearTimeout(this.#timer);
     this.#subscriptions.dispose();

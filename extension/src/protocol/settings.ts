@@ -20,8 +20,6 @@ export interface Setting {
   readonly schema?: Readonly<Record<string, unknown>>;
   /** The workspace's own value counts only once the user trusts the workspace. */
   readonly restricted?: true;
-  /** What to use instead. A deprecated setting keeps working, and VS Code lists it only where it is set. */
-  readonly deprecated?: Text;
 }
 
 /** The editor's levels, and ESLint's spellings of three of them. */
@@ -135,41 +133,6 @@ export const SETTINGS = {
   python: {
     default: true,
     description: { en: 'Check Python files, too.', zh: '也检查 Python 文件。' },
-  },
-  fixes: {
-    default: 'safe',
-    description: { en: 'Which fixes may run on save.', zh: '保存时可以自动执行哪些修复。' },
-    choices: {
-      safe: { en: 'Fixes that keep the behaviour of the code.', zh: '不改变代码行为的修复。' },
-      'suggest-only': {
-        en: 'None: every fix is offered as a quick fix.',
-        zh: '都不自动执行，只在快速修复中提供。',
-      },
-    },
-    deprecated: {
-      en: 'Deprecated: use `editor.codeActionsOnSave`.',
-      zh: '已弃用：请改用 `editor.codeActionsOnSave`。',
-    },
-  },
-  hideDuplicates: {
-    default: true,
-    description: {
-      en: 'Hide findings that the ESLint or Oxc extension already shows.',
-      zh: 'ESLint 或 Oxc 扩展已经显示的问题不再重复显示。',
-    },
-    deprecated: {
-      en: 'Deprecated: duplicates are hidden by default.',
-      zh: '已弃用：默认就会隐藏重复的问题。',
-    },
-  },
-  maxFileSizeKb: {
-    default: 512,
-    description: { en: 'Skip files larger than this, in KB.', zh: '跳过大于此值的文件，单位 KB。' },
-    schema: { minimum: 1 },
-    deprecated: {
-      en: 'Deprecated: the default covers hand-written files.',
-      zh: '已弃用：默认值足以覆盖手写的源文件。',
-    },
   },
 } satisfies Record<string, Setting>;
 

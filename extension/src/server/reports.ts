@@ -27,6 +27,8 @@ export const targetToFix = ({ target, findings }: Report): Target | undefined =>
 
 /** In characters, about 500 lines. A shorter text is analysed after every key. */
 const LONG_TEXT = 16_000;
+/** A larger document would slow typing down. A scan has the limit of `lockproof check`. */
+const MAX_OPEN_FILE_KB = 512;
 
 interface Entry {
   readonly path: string;
@@ -108,9 +110,8 @@ export class Reports {
 
   async #analyze(document: TextDocument, options: RunOptions, needsExactLevels = false): Promise<Report> {
     const path = this.pathOf(document);
-    const { maxFileSizeKb } = await this.#window.settingsOf(path);
-    if (document.getText().length > maxFileSizeKb * 1024)
-      return { state: 'skipped', reason: this.#window.texts.tooLarge(maxFileSizeKb), findings: [] };
+    if (document.getText().length > MAX_OPEN_FILE_KB * 1024)
+      return { state: 'skipped', reason: this.#window.texts.tooLarge(MAX_OPEN_FILE_KB), findings: [] };
     const isExact = needsExactLevels || mayContainLock(document.getText());
     const target = await resolveTarget(this.#window, path, isExact);
     if ('skipped' in target) return { state: 'skipped', reason: target.skipped, findings: [] };

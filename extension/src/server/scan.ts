@@ -1,5 +1,5 @@
 /** Analyses the workspace in the background, and keeps the results current as buffers and files change. */
-import { statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { Range, type CancellationToken } from 'vscode-languageserver/node';
 import {
@@ -18,7 +18,6 @@ import type { Target } from './analysis/types.ts';
 import { toDiagnostic } from './answers/diagnostics.ts';
 import { debounced } from './debounced.ts';
 import { pathOf } from './folders.ts';
-import { changedSettings } from './settings.ts';
 import { resolveTarget } from './target.ts';
 import type { Window } from './window.ts';
 
@@ -183,12 +182,7 @@ export class Scan {
   }
 
   async #analyze(path: string, uri: string, token: CancellationToken): Promise<Result> {
-    // The default limit protects typing. A scan has the limits of `lockproof check`, unless the user has set one.
-    const { maxFileSizeKb = Infinity } = changedSettings(await this.#window.settingsOf(path));
-    const stats = statSync(path, { throwIfNoEntry: false });
-    if (!stats) return EMPTY;
-    if (stats.size > maxFileSizeKb * 1024)
-      return { ...EMPTY, skipped: this.#window.texts.tooLarge(maxFileSizeKb) };
+    if (!existsSync(path)) return EMPTY;
     const target = await resolveTarget(this.#window, path);
     if ('skipped' in target) return { ...EMPTY, skipped: target.skipped };
     const { outcome, findings, hasLocks, dependencies, suppressed } = await this.#threads.run(

@@ -12,7 +12,6 @@ import type { Window } from './window.ts';
 /** The settings that have the same name and meaning in `lockproof.config.json`. */
 const SHARED: ReadonlySet<string> = new Set<keyof Settings>([
   'clients',
-  'fixes',
   'ignoreKeys',
   'lockKeys',
   'tests',

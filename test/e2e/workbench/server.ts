@@ -61,7 +61,6 @@ export interface ServerOptions {
   readonly extensions: readonly string[];
   /** User settings beside the quiet ones. */
   readonly settings?: Readonly<Record<string, unknown>>;
-  readonly keybindings?: readonly { key: string; command: string }[];
   /** English when absent. */
   readonly locale?: 'en' | 'zh-cn';
 }
@@ -75,7 +74,6 @@ export async function startServer(home: string, options: ServerOptions): Promise
     writeFileSync(join(userData, path), JSON.stringify(content));
   };
   write('User/settings.json', { ...QUIET_SETTINGS, ...options.settings });
-  write('User/keybindings.json', options.keybindings ?? []);
   write('User/argv.json', { locale: options.locale ?? 'en' });
   write('languagepacks.json', LANGUAGE_PACKS);
 
