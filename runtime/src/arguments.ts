@@ -42,8 +42,7 @@ export interface AcquireOptions {
    */
   reentrant?: boolean | LockLease;
   /**
-   * For `withLock`: let a nested `reentrant: true` find this lease. False avoids `AsyncLocalStorage`, which slows every promise of
-   * the process before Node 24. The default is true, unless `reentrant` is a lease.
+   * For `withLock`: let a nested `reentrant: true` find this lease. The default is true, unless `reentrant` is a lease.
    */
   trackContext?: boolean;
 }

@@ -3,7 +3,7 @@ import { hideKeyIn, showKey } from './show-key.ts';
 
 /** A code of {@link LockError}. */
 export type LockErrorCode =
-  'LOCKPROOF_BUSY' | 'LOCKPROOF_LOST' | 'LOCKPROOF_UNAVAILABLE' | 'LOCKPROOF_CLOSED' | 'LOCKPROOF_UNKNOWN';
+  'LOCKPROOF_BUSY' | 'LOCKPROOF_LOST' | 'LOCKPROOF_UNAVAILABLE' | 'LOCKPROOF_CLOSED';
 
 /** Why a lease was lost. */
 export type LossCause =

@@ -9,7 +9,6 @@ export type {
 } from './arguments.ts';
 export type { RedisClient, SingleClient } from './clients/index.ts';
 export type { ReleaseOutcome } from './commands/release.ts';
-export * from './deprecated.ts';
 export { LeaseLostError, LockBusyError, LockError, LockUnavailableError } from './errors.ts';
 export type { LockErrorCode, LossCause } from './errors.ts';
 export { acquireLease, tryAcquireLease, withLock } from './functional.ts';

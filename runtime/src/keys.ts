@@ -6,7 +6,6 @@ import { showKey } from './show-key.ts';
 
 /** Stored formats: see docs/compatibility.md before changing one. */
 const QUEUE_SUFFIX = `${RESERVED_INFIX}v3:queue`;
-const LEGACY_QUEUE_SUFFIX = ':queue';
 const FENCE_SUFFIX = ':fence';
 export const RECEIPT_INFIX = `${RESERVED_INFIX}released:`;
 
@@ -15,7 +14,7 @@ export interface LockTarget {
   /** The name in events and errors: all lock keys, joined with commas. */
   key: string;
   locks: readonly string[];
-  /** The waiting queue of each lock, then the legacy queue of each. Empty if they cannot share the lock's slot. */
+  /** The waiting queue of each lock. Empty if they cannot share the lock's slot. */
   queues: readonly string[];
   /** The fence hash of each lock. Empty without `fence: true`. */
   fences: readonly string[];
@@ -37,7 +36,7 @@ export function resolveTarget(redis: RedisAdapter, locks: readonly string[], fen
   const onlyStem = locks.length === 1 && !redis.isOpaque ? companionStem(only, keyPrefix) : null;
   // The usual lock, without the cost of loops and growing arrays.
   if (onlyStem !== null) {
-    const queues = [onlyStem + QUEUE_SUFFIX, onlyStem + LEGACY_QUEUE_SUFFIX];
+    const queues = [onlyStem + QUEUE_SUFFIX];
     return { redis, key: only, locks, queues, fences: fence ? [onlyStem + FENCE_SUFFIX] : [] };
   }
   if (redis.isCluster) checkSameSlot(locks, keyPrefix);
@@ -47,11 +46,8 @@ export function resolveTarget(redis: RedisAdapter, locks: readonly string[], fen
     if (stem !== null) stems.push(stem);
     else if (fence) rejectStrayBrace(keyPrefix + lock);
   }
-  const queues: string[] = [];
-  if (stems.length === locks.length && !redis.isOpaque) {
-    for (const stem of stems) queues.push(stem + QUEUE_SUFFIX);
-    for (const stem of stems) queues.push(stem + LEGACY_QUEUE_SUFFIX);
-  }
+  const hasQueues = stems.length === locks.length && !redis.isOpaque;
+  const queues = hasQueues ? stems.map((stem) => stem + QUEUE_SUFFIX) : [];
   const fences = fence ? stems.map((stem) => stem + FENCE_SUFFIX) : [];
   return { redis, key: locks.join(', '), locks, queues, fences };
 }

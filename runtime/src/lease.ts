@@ -1,6 +1,5 @@
 import { checkTtl, wrongType } from './arguments.ts';
 import { reportRelease, type ReleaseOutcome } from './commands/release.ts';
-import type { LeaseLostError } from './errors.ts';
 import type { LeaseState } from './lease-state.ts';
 import type { SendAs } from './scripts/run.ts';
 import { showKey } from './show-key.ts';
@@ -112,27 +111,6 @@ export class LockLease {
    */
   letExpire(): void {
     this.#state.letExpire();
-  }
-
-  /** @internal @deprecated Use `signal.reason`. */
-  get loss(): LeaseLostError | null {
-    return this.#state.loss;
-  }
-
-  /** @internal @deprecated Use `letExpire()`. */
-  stopRenewing(): void {
-    this.#state.stopRenewing();
-  }
-
-  /** @internal @deprecated Use `release()`. */
-  abort(reason: Error | null): void {
-    this.#state.abort(reason);
-  }
-
-  /** @internal @deprecated Use `release()`. */
-  endWith(outcome: Promise<ReleaseOutcome>): Promise<ReleaseOutcome> {
-    this.#state.end();
-    return outcome;
   }
 
   /** Releases the lock at the end of an `await using` block. */

@@ -1,5 +1,4 @@
 /** The locks of one client: acquire, run under a lock, shut down. */
-import { advise, type AdviceOptions, type TtlAdvice } from './advice.ts';
 import {
   checkFlag,
   checkKeys,
@@ -192,11 +191,6 @@ export class Locks {
    */
   stats(): LockStats {
     return this.#metrics.stats();
-  }
-
-  /** @deprecated Use `adviseTtl(locks.stats())` from `lockproof/events`. */
-  adviseTtl(options?: AdviceOptions): TtlAdvice {
-    return advise(this.stats(), options);
   }
 
   /**

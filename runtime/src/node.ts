@@ -11,7 +11,6 @@ interface Builtins {
 }
 
 interface Global {
-  performance?: { now(): number };
   process?: { getBuiltinModule?<Id extends keyof Builtins>(id: Id): Builtins[Id] };
 }
 
@@ -24,9 +23,8 @@ export function builtin<Id extends keyof Builtins>(id: Id): Builtins[Id] | undef
   }
 }
 
-/** `performance.now()`. The sandbox of Jest 27 lacks that global, and fake timers replace it. */
-export const monotonicMs = (): number =>
-  ((globalThis as Global).performance ?? builtin('node:perf_hooks')?.performance ?? Date).now();
+/** Reads the global at each call, because fake timers replace it. */
+export const monotonicMs = (): number => performance.now();
 
 /** Returns a function that runs callbacks in the current async context. */
 export const captureContext = (): ((fn: () => void) => void) =>

@@ -29,23 +29,13 @@ const scopes = Storage && new Storage<readonly Scope[]>();
 
 const activeScopes = (): Scope[] => scopes?.getStore()?.filter(({ hold }) => hold) ?? [];
 
-let openScopes = 0;
-
-/** Before Node 24, an enabled `AsyncLocalStorage` slows every promise of the process, so the last scope disables it. */
 export async function runInScope<T>(hold: Hold, work: () => Promise<T>): Promise<T> {
   if (!scopes) return work();
   const scope: Scope = { hold };
-  openScopes += 1;
   try {
     return await scopes.run([...activeScopes(), scope], work);
   } finally {
     scope.hold = null;
-    openScopes -= 1;
-    try {
-      if (openScopes === 0) scopes.disable();
-    } catch {
-      // Edge runtimes do not implement it.
-    }
   }
 }
 

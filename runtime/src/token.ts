@@ -2,9 +2,9 @@
 import { toRedisString } from './arguments.ts';
 import { builtin } from './node.ts';
 
-/** Ends the tokens of every version of this package. */
+/** Tells a token of this package from an application's own. A fence hash stores it with the last released token. */
 export const PACKAGE_MARK = '~';
-/** Ends the tokens of holders that serve the current waiting queue. Older tokens contain no dot. */
+/** Ends each new token. A script takes it as the sign that the holder will wake the waiting queue. */
 export const TOKEN_MARK = `.${PACKAGE_MARK}`;
 
 export const isPackageToken = (token: unknown): boolean =>

@@ -163,3 +163,26 @@ test('Jest runs the written test', async () => {
   expect(code).toBe(1);
   expect(stderr).toContain("step 5 broke it: A's release deletes B's lock");
 });
+
+test('a CommonJS project under Jest loads each part of the runtime, and takes a lock', async () => {
+  const path = join(folder, 'jest-runtime');
+  writeProject(path, 'commonjs', {
+    'lock.test.js': `const { createLocks } = require('lockproof');
+const { InMemoryRedis } = require('lockproof/testing');
+const { hashToken } = require('lockproof/events');
+const { guardedUpdate } = require('lockproof/sql');
+
+test('a lock has one holder', async () => {
+  const locks = createLocks(new InMemoryRedis(), { ttlMs: 5000 });
+  await locks.withLock('job', async (lease) => {
+    expect(hashToken(lease.token)).toMatch(/^[0-9a-f]{8}$/);
+    expect(await locks.tryAcquire('job')).toBeNull();
+  });
+  expect(guardedUpdate).toBeDefined();
+});`,
+  });
+  await install(path, ['jest', tarballs.lockproof ?? '']);
+  const { code, stderr } = await run(path, 'npx jest');
+  expect(stderr).toContain('1 passed');
+  expect(code).toBe(0);
+});

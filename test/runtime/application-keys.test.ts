@@ -17,7 +17,6 @@ describe.each([
   'ZADD 1 truck 2 van',
   'RPUSH truck',
   'SET 12',
-  'SET deaf',
   'HSET radius 5',
   'HSET fence 3',
   'HSET released yes',
@@ -28,7 +27,7 @@ describe.each([
     return snapshot(key);
   }
 
-  test.each(['other code', `${'v'.repeat(22)}~`])(
+  test.each(['other code', `${'v'.repeat(22)}.~`])(
     'survives as :queue, behind the holder %s',
     async (holder) => {
       const before = await create(`${LOCK}:queue`);

@@ -161,10 +161,6 @@ test.each([
     'reading the uptime is forbidden, as in Deno',
     "process.getBuiltinModule('node:os').uptime = () => { throw new Error('Requires sys access'); };",
   ],
-  [
-    'newer globals are missing, as in Jest 27',
-    "for (const name of ['performance', 'crypto', 'AbortSignal']) delete globalThis[name];",
-  ],
 ])('the package loads and locks where %s', async (_place, setUp) => {
   const program = `
     ${setUp}

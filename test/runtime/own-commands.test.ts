@@ -157,12 +157,12 @@ describe.each(Object.keys(startTopology) as TopologyName[])('%s', (name) => {
     });
 
     test('refused single attempts create no key', async () => {
-      const queues = [`${fullKey}{${fullKey}}:lockproof:v3:queue`, `${fullKey}{${fullKey}}:queue`];
-      // The holders are other code, this runtime, and an older one.
-      for (const holder of ['1', `${'v'.repeat(22)}.~`, `${'v'.repeat(22)}~`]) {
+      const queue = `${fullKey}{${fullKey}}:lockproof:v3:queue`;
+      // The holders are other code and this runtime.
+      for (const holder of ['1', `${'v'.repeat(22)}.~`]) {
         await observer.set(fullKey, holder);
         for (let i = 0; i < 3; i++) expect(await tryAcquireLease(client, key, { ttlMs: 60_000 })).toBeNull();
-        expect(await observer.exists(queues)).toBe(0);
+        expect(await observer.exists(queue)).toBe(0);
       }
       await observer.del(fullKey);
     });

@@ -45,9 +45,9 @@ test.each(english)('$file has the same headings, code and links in Chinese', (pa
   expect(shapeOf(fileOf(inChinese(page.file)))).toEqual(shapeOf(page));
 });
 
-test.each(['.md', '.zh-CN.md'])('api%s names every export that is not deprecated', async (extension) => {
+test.each(['.md', '.zh-CN.md'])('api%s names every export', async (extension) => {
   const read = (file: string): string => readFileSync(join(root, file), 'utf8');
-  const text = read(`runtime/docs/api${extension}`) + read(`docs/compatibility${extension}`);
+  const text = read(`runtime/docs/api${extension}`);
   const { exports } = JSON.parse(read('runtime/package.json')) as { exports: object };
   for (const subpath of Object.keys(exports).filter((each) => !each.endsWith('.json'))) {
     const names = Object.keys((await import(`lockproof${subpath.slice(1)}`)) as object);

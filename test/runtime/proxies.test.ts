@@ -78,7 +78,7 @@ test('keys that a proxy routes to different shards are refused', async () => {
 });
 
 test('a lock with a fence works where only its queue is refused', async () => {
-  await redis.acl('SETUSER', 'narrow', 'on', '>secret', '+@all', '~{job}', '~{job}:fence', '~{job}:queue');
+  await redis.acl('SETUSER', 'narrow', 'on', '>secret', '+@all', '~{job}', '~{job}:fence');
   const locks = createLocks(connect({ username: 'narrow', password: 'secret' }), { ttlMs, fence: true });
   const lease = await locks.acquire('{job}', { waitMs: ttlMs, fair: false });
   expect(await lease.release()).toEqual({ released: true });

@@ -1,5 +1,5 @@
-/** The documented examples and the client contract of each release, read from git history, hold for today's runtime. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** The documented examples and the client contract of the previous release, read from git history, hold for today's runtime. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import * as lockproof from 'lockproof';
@@ -8,12 +8,11 @@ import ts from 'typescript';
 import { afterAll, describe, expect, test } from 'vitest';
 import { readMarkdown } from '../support/markdown.ts';
 import { ownRedis } from '../support/redis.ts';
-import { listReleasedFiles, readReleasedFile, RELEASES } from '../support/released-runtime.ts';
+import { listReleasedFiles, PREVIOUS_RELEASE, readReleasedFile } from '../support/released-runtime.ts';
 import { root, type Block } from './pages/page.ts';
 import { typeErrors } from './pages/types.ts';
 
 const { redis, connect } = await ownRedis();
-const commits = Object.values(RELEASES);
 
 function readExamples(commit: string): Block[] {
   const pages = listReleasedFiles(commit, 'runtime/README.md', 'runtime/docs').filter(
@@ -27,7 +26,7 @@ function readExamples(commit: string): Block[] {
 }
 
 describe('examples', () => {
-  const examples = [...new Map(commits.flatMap(readExamples).map((block) => [block.code, block])).values()];
+  const examples = readExamples(PREVIOUS_RELEASE);
   const errors = typeErrors(examples);
 
   test.each(examples)('$name compiles', (block) => {
@@ -82,7 +81,6 @@ function narrow(source: string): string {
       return text.replaceAll(from, to);
     },
     source
-      .replace('/somebody.js', '/other-client.js')
       // An upgrade step: a release with `throws` rejects with the client's own error.
       .replace(
         'expect(release).rejects.toThrow(LockUnavailableError)',
@@ -98,18 +96,8 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-const CONTRACT = 'test/runtime/contract.test.ts';
-
-/** Each text once, by its last release. Today's text has a file of its own. */
-const contracts = new Map(commits.map((commit) => [readReleasedFile(commit, CONTRACT), commit]));
-contracts.delete(readFileSync(join(root, CONTRACT), 'utf8'));
-
-// Each starts its own server, and mostly waits for a TTL to pass.
-describe.concurrent.each([...contracts].map(([source, commit]) => [commit, source]))(
-  'the client contract of %s',
-  async (commit, source) => {
-    const file = join(folder, `${commit}.ts`);
-    writeFileSync(file, narrow(source));
-    await import(file);
-  },
-);
+describe('the client contract of the previous release', async () => {
+  const file = join(folder, 'contract.ts');
+  writeFileSync(file, narrow(readReleasedFile(PREVIOUS_RELEASE, 'test/runtime/contract.test.ts')));
+  await import(file);
+});

@@ -9,23 +9,8 @@ import type * as lockproof from 'lockproof';
 
 export type Runtime = Pick<typeof lockproof, 'createLocks'>;
 
-/**
- * The commits, by the version of their waiting queue. `plainSet` has version 3 too, and acquires a free lock without a script.
- * `receipts` names a release's receipt after its lock. `hiddenReceipts` keeps that of a release by token away from the lock's prefix.
- * The later ones store what `hiddenReceipts` does.
- */
-export const RELEASES = {
-  v1: 'a620183',
-  v2: '7d99f4e',
-  v3: '3e93ae7',
-  plainSet: '57e6fa4',
-  receipts: '52caca5',
-  hiddenReceipts: '69215ec',
-  sameFormats: 'c8ce601',
-  older: 'ceb51ba',
-  previous: '5507643',
-  latest: 'f9355e0',
-};
+/** The commit of the previous release. */
+export const PREVIOUS_RELEASE = '80b6ee5c';
 
 function readHistory(command: string, commit: string, ...args: string[]): Buffer {
   try {

@@ -71,8 +71,6 @@ export interface ClientAdapter extends Connection {
   mayBeMock?: boolean;
   /** @internal True for a known test double, whose stubs may reply without an id at any time. */
   isMock?(): boolean;
-  /** @deprecated Never called: every command is a script. */
-  command?: (name: 'set' | 'mget', keys: readonly string[], args: readonly string[]) => Promise<unknown>;
 }
 
 export interface QuorumAdapter extends Connection {

@@ -61,12 +61,7 @@ function detect(client: object): ClientAdapter {
 
   // A double from `answerLockScripts` may have been copied, so it is told which object to answer for.
   if (typeof members[ADAPTER] === 'function') return (members[ADAPTER] as typeof detect)(client);
-  if (isObject(members[ADAPTER])) {
-    const own = members[ADAPTER] as ClientAdapter;
-    // The `InMemoryRedis` of an earlier release replies without ids.
-    own.mayBeMock ??= true;
-    return own;
-  }
+  if (isObject(members[ADAPTER])) return members[ADAPTER] as ClientAdapter;
   if (members.isPipeline === true) return refuseBatch();
   // These two come first, because their users add methods of any name: in subclasses, and as scripts.
   if (has('defineCommand', 'eval', 'evalsha', 'duplicate')) {

@@ -4,16 +4,15 @@ import { LockUnavailableError } from '../errors.ts';
 import { receiptKeysOf, type StoredLock } from '../keys.ts';
 import {
   DROP_RECEIPT,
-  LEAVE,
   RELEASE,
   RELEASE_FOREIGN,
   RELEASE_FOREIGN_WITH_RECEIPT,
   RELEASE_WITH_RECEIPT,
 } from '../scripts/index.ts';
-import { RELEASED_BEFORE_WAITERS, RELEASED_TO_POLLERS } from '../scripts/protocol.ts';
+import { RELEASED_TO_POLLERS } from '../scripts/protocol.ts';
 import { APART_MARK } from '../scripts/receipt.ts';
 import { newCommandId, parseInteger, treatsAsMock } from '../scripts/replies.ts';
-import { asText, runScript, runWithFallback, type SendAs } from '../scripts/run.ts';
+import { asText, runWithFallback, type SendAs } from '../scripts/run.ts';
 import { COMMAND_TIMEOUT_MS, withTimeoutUnlessOnce } from '../timeout.ts';
 import { isPackageToken } from '../token.ts';
 import { shouldOpenHandover, yieldedLocks } from '../waiting/fairness.ts';
@@ -70,7 +69,6 @@ export async function sendRelease(
     return { outcome: { released: false, reason: 'unconfirmed' }, error };
   }
   if (reply === RELEASED_TO_POLLERS) for (const lock of locks) yieldedLocks.add(redis, lock);
-  if (reply === RELEASED_BEFORE_WAITERS) runScript(owned, LEAVE, [''], 'text').catch(() => undefined);
   if (reply > 0 && receipt) await dropReceipt(owned, receipt, sendAs);
   if (reply > 0) return { outcome: { released: true } };
   // After a reconnect the script may have run twice, and the second run proves no loss.
@@ -88,14 +86,14 @@ function runRelease(
   sendAs?: SendAs,
   receipt?: string,
 ): Promise<unknown> {
-  const { redis, token, locks, queues, fences } = owned;
+  const { redis, token, locks, fences } = owned;
   const args = receipt ? [token, handover, receipt] : handover ? [token, handover] : [token];
   const isForeign =
     locks.length === 1 && fences.length === 0 && !isPackageToken(token) && !('nodes' in redis);
   const keys = receipt ? { ...owned, receipts: declareReceipt(owned, receipt) } : owned;
   if (!isForeign) return runWithFallback(keys, receipt ? RELEASE_WITH_RECEIPT : RELEASE, args, sendAs);
   const script = receipt ? RELEASE_FOREIGN_WITH_RECEIPT : RELEASE_FOREIGN;
-  return runWithFallback({ ...keys, queues: queues.slice(1) }, script, args, asText(sendAs));
+  return runWithFallback({ ...keys, queues: [] }, script, args, asText(sendAs));
 }
 
 /** Clients of a proxy that rejects scripts with computed keys, as Alibaba Cloud's does. */

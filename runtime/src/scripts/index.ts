@@ -4,8 +4,8 @@
  * and -1 if a lock is gone.
  */
 import { FENCE_TTL_MS, readFences, recordRelease, returnNextFence } from './fence.ts';
-import { RELEASED_BEFORE_WAITERS, VALUE_MARK } from './protocol.ts';
-import { dequeue, enqueue, handOver, hasNoWaiters, isReservedFor } from './queue.ts';
+import { VALUE_MARK } from './protocol.ts';
+import { dequeue, enqueue, handOver, hasNoWaiters } from './queue.ts';
 import { receiptKey, withReceipt } from './receipt.ts';
 import { defineScript, forEachLock, luaKeys, when, type KeyLayout, type LuaKeys } from './template.ts';
 
@@ -35,7 +35,7 @@ export const ACQUIRE = defineScript('acquire', (layout) => {
   const { count, hasQueues } = layout;
   const returnIfBusy = (keys: LuaKeys): string => `
     local holder = redis.call('get', ${keys.lock})
-    if holder and holder ~= ARGV[1] ${when(hasQueues, `and not ${isReservedFor('ARGV[3]')}`)} then
+    if holder and holder ~= ARGV[1] ${when(hasQueues, 'and holder ~= ARGV[3]')} then
       ${when(hasQueues, enqueue(keys))}
       return 1 - ${keys.index} ${when(hasQueues, `- ${count} * urgency`)}
     end`;
@@ -73,23 +73,17 @@ function release(layout: KeyLayout): string {
 }
 
 export const RELEASE = defineScript('release', release);
-export const RELEASE_WITH_RECEIPT = defineScript('release', (layout) =>
-  withReceipt(release(layout), layout, 2),
-);
+export const RELEASE_WITH_RECEIPT = defineScript('release', (layout) => withReceipt(release(layout), layout));
 
-/**
- * RELEASE for one lock with the application's own token, short enough to send as text. Current waiters poll behind such a holder,
- * so the only queue is the legacy one, KEYS[2], whose waiters LEAVE wakes afterwards.
- */
-const releaseForeign = ({ hasQueues }: KeyLayout): string =>
-  "local v=redis.call('get',KEYS[1])if v and v~=ARGV[1]then return 0 end return redis.call('del',KEYS[1])<1 and-1 or " +
-  (hasQueues ? `redis.pcall('exists',KEYS[2])==1 and ${RELEASED_BEFORE_WAITERS} or 1` : '1');
+/** RELEASE for one lock with the application's own token, short enough to send as text. Waiters poll behind such a holder, so it wakes none. */
+const RELEASE_OWN_TOKEN =
+  "local v=redis.call('get',KEYS[1])if v and v~=ARGV[1]then return 0 end return redis.call('del',KEYS[1])<1 and-1 or 1";
 
 /** It grants nothing, so it needs no command id, and applications' tests can expect the token as its only argument. */
-export const RELEASE_FOREIGN = defineScript('release', releaseForeign, { echoesId: false });
+export const RELEASE_FOREIGN = defineScript('release', () => RELEASE_OWN_TOKEN, { echoesId: false });
 export const RELEASE_FOREIGN_WITH_RECEIPT = defineScript(
   'release',
-  (layout) => withReceipt(releaseForeign(layout), layout, 1),
+  (layout) => withReceipt(RELEASE_OWN_TOKEN, layout),
   { echoesId: false },
 );
 
@@ -139,13 +133,13 @@ export const ROTATE = defineScript(
   ${returnNextFence(layout)}`,
 );
 
-/** Leaves the queues of one lock, and passes on a reservation. ARGV[1]: the client's channel, or empty to pass on a free lock. */
+/** Leaves the queue of one lock, and passes on a reservation. ARGV[1]: the client's channel. */
 export const LEAVE = defineScript('leave', (layout) => {
   const keys = luaKeys(layout, 1);
   return `
     ${dequeue(keys, 'ARGV[1]')}
     local holder, reply = redis.call('get', ${keys.lock}), 1
-    if ${isReservedFor('ARGV[1]')} or not holder and ARGV[1] == '' then
+    if holder == ARGV[1] then
       redis.call('del', ${keys.lock})
       ${handOver(keys)}
     end

@@ -15,8 +15,6 @@ export const MAX_URGENCY = 30;
 
 /** The reply of a release after which the client should let pollers go first. */
 export const RELEASED_TO_POLLERS = 2;
-/** The reply of a release that woke no waiter, although the queue of an older runtime may hold one. */
-export const RELEASED_BEFORE_WAITERS = 3;
 
 /** Precedes a lock's value in a reply, so that @upstash/redis does not parse the value as JSON. */
 export const VALUE_MARK = '~=';
@@ -24,5 +22,5 @@ export const VALUE_MARK = '~=';
 /** The argument by which an acquire that does not wait creates no queue. */
 export const ONLY_JOINS = 'join';
 
-/** How a waiting client finds out that the lock is free. A quorum client polls, and cannot use one server's reservation. */
-export type WaitMode = 'wake' | 'poll' | 'quorum';
+/** How a waiting client finds out that the lock is free. A quorum client polls, because it cannot use one server's reservation. */
+export type WaitMode = 'wake' | 'poll';

@@ -9,13 +9,7 @@
  *
  * A trailing `!` means that an attempt failed during the current hold. Without it, the releasing client never backs off.
  */
-import {
-  hasLegacyPoller,
-  isCurrentVersion,
-  joinLegacyQueue,
-  legacyEntry,
-  wakeLegacyWaiter,
-} from './legacy-queue.ts';
+import { TOKEN_MARK } from '../token.ts';
 import {
   MAX_URGENCY,
   ONLY_JOINS,
@@ -45,11 +39,7 @@ const writeState = ({ queue }: LuaKeys, value: string): string => `
 const clearContention = (keys: LuaKeys): string =>
   `if state and string.sub(state, -1) == '!' then ${writeState(keys, 'string.sub(state, 1, -2)')} end`;
 
-export const hasNoWaiters = ({ queue, legacyQueue }: LuaKeys): string =>
-  `(redis.pcall('exists', ${queue}, ${legacyQueue}) == 0)`;
-
-export const isReservedFor = (channel: string): string =>
-  `(holder == ${channel} or holder == ${legacyEntry(channel)})`;
+export const hasNoWaiters = ({ queue }: LuaKeys): string => `(redis.pcall('exists', ${queue}) == 0)`;
 
 /** Records a failed attempt, and sets `urgency`. Reads `holder` and the arguments of ACQUIRE. */
 export const enqueue = (keys: LuaKeys): string => `
@@ -57,10 +47,9 @@ export const enqueue = (keys: LuaKeys): string => `
   local lead = state and tonumber(string.match(state, '^%-?%d+') or '')
   local time, urgency = redis.pcall('time'), 0
   local since = time[1] and time[1] * 1000 + time[2] / 1000 - ARGV[5]
-  local mayCreate = ARGV[6] ~= '${ONLY_JOINS}'
-  if not mayCreate and redis.pcall('exists', ${keys.queue}) ~= 1 then
+  if ARGV[6] == '${ONLY_JOINS}' and redis.pcall('exists', ${keys.queue}) ~= 1 then
     lead = 0
-  elseif not ${isCurrentVersion('holder')} then
+  elseif string.sub(holder, -${TOKEN_MARK.length}) ~= '${TOKEN_MARK}' then
     lead = math.min((lead or 0) + 1, ${MAX_URGENCY})
     redis.call('set', ${keys.queue}, lead, 'PX', ${FOREIGN_HOLDER_MS})
   elseif lead then
@@ -74,42 +63,35 @@ export const enqueue = (keys: LuaKeys): string => `
   else
     redis.call('set', ${keys.queue}, 'poll!', 'PX', ${POLLER_MS})
   end
-  urgency = math.max(urgency, lead or 0)
-  ${joinLegacyQueue(keys)}`;
+  urgency = math.max(urgency, lead or 0)`;
 
-/** Removes a client's entries. A stale entry would reserve the lock for a client that no longer waits. */
+/** Removes a client's entry. A stale entry would reserve the lock for a client that no longer waits. */
 export const dequeue = (keys: LuaKeys, channel: string): string => `
-  if not ${hasNoWaiters(keys)} then
-    redis.pcall('zrem', ${keys.legacyQueue}, ${legacyEntry(channel)})
-    if type(redis.pcall('zrem', ${keys.queue}, ${channel})) ~= 'number' then
-      ${readState(keys)}
-      ${clearContention(keys)}
-    end
+  if not ${hasNoWaiters(keys)} and type(redis.pcall('zrem', ${keys.queue}, ${channel})) ~= 'number' then
+    ${readState(keys)}
+    ${clearContention(keys)}
   end`;
 
 /**
  * Wakes the next live waiter of a free lock. The lock is reserved for it, or the releasing client would win every race.
- * Sets `reply` if pollers should go first. With `open` in ARGV[2], no waiter of this version is woken.
+ * Sets `reply` if pollers should go first. With `open` in ARGV[2], no waiter is woken.
  */
 export const handOver = (keys: LuaKeys): string => `
-  local successor, reservedMs = false, ${RESERVATION_MS}
-  ${wakeLegacyWaiter(keys)}
   ${readState(keys)}
   ${clearContention(keys)}
-  if not successor then
-    if state == 'poll!' or state and string.find(state, '^%-.*!') or ${hasLegacyPoller(keys)} then
-      reply = ${RELEASED_TO_POLLERS}
-    elseif not state and ARGV[2] == 'open' then
-      local ttl = redis.call('pttl', ${keys.queue})
-      if ttl > 0 then reply = ${RELEASED_TO_POLLERS} end
-      if ttl > ${OPEN_QUEUE_TTL_MS} then redis.call('pexpire', ${keys.queue}, ${OPEN_QUEUE_TTL_MS}) end
-    elseif not state then
-      repeat
-        local channel = redis.pcall('zpopmin', ${keys.queue})[1]
-        local receivers = channel and redis.pcall('publish', channel, ${keys.lock})
-        if type(receivers) ~= 'number' then break end
-        successor = (receivers > 0 or string.find(channel, '^${REMOTE_CHANNEL_PREFIX}')) and channel
-      until successor
-    end
-  end
-  if successor then redis.call('set', ${keys.lock}, successor, 'PX', reservedMs) end`;
+  if state == 'poll!' or state and string.find(state, '^%-.*!') then
+    reply = ${RELEASED_TO_POLLERS}
+  elseif not state and ARGV[2] == 'open' then
+    local ttl = redis.call('pttl', ${keys.queue})
+    if ttl > 0 then reply = ${RELEASED_TO_POLLERS} end
+    if ttl > ${OPEN_QUEUE_TTL_MS} then redis.call('pexpire', ${keys.queue}, ${OPEN_QUEUE_TTL_MS}) end
+  elseif not state then
+    local successor
+    repeat
+      local channel = redis.pcall('zpopmin', ${keys.queue})[1]
+      local receivers = channel and redis.pcall('publish', channel, ${keys.lock})
+      if type(receivers) ~= 'number' then break end
+      successor = (receivers > 0 or string.find(channel, '^${REMOTE_CHANNEL_PREFIX}')) and channel
+    until successor
+    if successor then redis.call('set', ${keys.lock}, successor, 'PX', ${RESERVATION_MS}) end
+  end`;

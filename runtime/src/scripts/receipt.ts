@@ -28,13 +28,9 @@ export const receiptKey = (id: string, { hasReceipt }: KeyLayout, otherKeys: num
       end)(string.find(KEYS[1], '^[^{]*{([^}]+)}')) .. '${RECEIPT_INFIX}' .. ${id}`;
 
 /** Wraps the body of a release. ARGV[3] identifies the receipt. */
-export function withReceipt(release: string, layout: KeyLayout, queuesPerLock: number): string {
+export function withReceipt(release: string, layout: KeyLayout): string {
   const { count, hasQueues, hasFences } = layout;
-  const receipt = receiptKey(
-    'ARGV[3]',
-    layout,
-    count * (1 + (hasQueues ? queuesPerLock : 0) + Number(hasFences)),
-  );
+  const receipt = receiptKey('ARGV[3]', layout, count * (1 + Number(hasQueues) + Number(hasFences)));
   return `
     if redis.pcall('exists', ${receipt}) == 1 then return 1 end
     local released = (function() ${release} end)()

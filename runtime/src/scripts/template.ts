@@ -4,7 +4,7 @@
  */
 import { builtin } from '../node.ts';
 
-/** KEYS holds `count` locks, then as many queues and legacy queues (if any), then as many fence hashes (if any), then a receipt (if any). */
+/** KEYS holds `count` locks, then as many queues (if any), then as many fence hashes (if any), then a receipt (if any). */
 export interface KeyLayout {
   readonly count: number;
   readonly hasQueues: boolean;
@@ -71,7 +71,7 @@ export function defineScript(
 }
 
 /** Lua expressions for one lock's keys and its 1-based index. */
-export type LuaKeys = Record<'index' | 'lock' | 'queue' | 'legacyQueue' | 'fence', string>;
+export type LuaKeys = Record<'index' | 'lock' | 'queue' | 'fence', string>;
 
 /** Larger locks use a Lua loop: unrolling every size would fill the server's script cache. */
 const MAX_UNROLLED_LOCKS = 16;
@@ -83,8 +83,7 @@ export function luaKeys({ count, hasQueues }: KeyLayout, index: number | 'i'): L
     index: String(index),
     lock: key(0),
     queue: key(1),
-    legacyQueue: key(2),
-    fence: key(hasQueues ? 3 : 1),
+    fence: key(hasQueues ? 2 : 1),
   };
 }
 

@@ -1,5 +1,4 @@
 /** Test tools: race timelines for any lock functions, a fault proxy, test servers and `observe`. */
-export * from './deprecated.ts';
 export { answerLockScripts, type AnswerOptions } from './doubles.ts';
 export { drawTimeline, type DrawOptions } from './draw.ts';
 export { startFaultProxy, type FaultProxy, type ReplyControl } from './fault-proxy.ts';

@@ -41,8 +41,7 @@ class Subscriber {
   /** Returns how this client joins a queue, or null until the subscription has opened or failed. */
   queueRequest(wantsWakeUp: boolean, waitedMs: number): QueueRequest | null {
     const channel = this.#channel;
-    if ('nodes' in this.#redis) return { channel, mode: 'quorum', waitedMs };
-    if (!wantsWakeUp || this.#mustPoll) return { channel, mode: 'poll', waitedMs };
+    if ('nodes' in this.#redis || !wantsWakeUp || this.#mustPoll) return { channel, mode: 'poll', waitedMs };
     return this.#isOpen ? { channel, mode: 'wake', waitedMs } : null;
   }
 
