@@ -1,6 +1,6 @@
 /** Events, statistics, TTL advice and token hashing. */
-export { advise as adviseTtl } from '../advice.ts';
-export type { AdviceBasis, AdviceOptions, AdviceStats, AdviceWarning, TtlAdvice } from '../advice.ts';
+export { advise as adviseTtl } from './advice.ts';
+export type { AdviceBasis, AdviceOptions, AdviceStats, AdviceWarning, TtlAdvice } from './advice.ts';
 export { LOST_CHANNEL } from '../losses.ts';
 export type { Distribution, LockStats } from '../metrics.ts';
 export { channelOf } from './publish.ts';

@@ -1,7 +1,7 @@
 /** The TTL that follows from numbers. */
 import type { Distribution, LockStats } from 'lockproof/events';
 import { describe, expect, test } from 'vitest';
-import { advise } from '../../../runtime/src/advice.ts';
+import { advise } from '../../../runtime/src/events/advice.ts';
 
 const distribution = (count: number, p99: number, max = p99): Distribution => ({
   count,

@@ -1,7 +1,7 @@
 /** `lockproof ttl`: advises a TTL from recorded hold times. */
 import { createReadStream, existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { advise, type AdviceStats, type TtlAdvice } from '../../advice.ts';
+import { advise, type AdviceStats, type TtlAdvice } from '../../events/advice.ts';
 import { deadlineOf } from '../../deadline.ts';
 import { defineCommand, type Call } from '../command.ts';
 import { EXIT, Problem, singleLine, writeOutput } from '../shared.ts';

@@ -1,5 +1,5 @@
 /** The recorded measurements, by key pattern. */
-import type { AdviceStats } from '../../advice.ts';
+import type { AdviceStats } from '../../events/advice.ts';
 import type { LossCause } from '../../errors.ts';
 import { toBars, trimBars, type Bar } from './bars.ts';
 import { Histogram } from './histogram.ts';

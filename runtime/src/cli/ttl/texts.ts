@@ -1,6 +1,6 @@
 /** The messages of `lockproof ttl`. */
 import { message } from '../shared.ts';
-import type { AdviceBasis, AdviceWarning } from '../../advice.ts';
+import type { AdviceBasis, AdviceWarning } from '../../events/advice.ts';
 
 const SAMPLE_EVENT = '{"type":"released","key":"order:lock:1","holdMs":120,"ttlMs":8000}';
 const SAMPLE_METRIC = 'lockproof_hold_duration_seconds_bucket{le="0.25"} 42';

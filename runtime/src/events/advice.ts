@@ -1,7 +1,7 @@
 /** Derives a TTL from measured holds. */
-import { checkMs, SHORTEST_TTL_MS } from './arguments.ts';
-import { marginOf } from './deadline.ts';
-import { START_MS, type LockStats } from './metrics.ts';
+import { checkMs, SHORTEST_TTL_MS } from '../arguments.ts';
+import { marginOf } from '../deadline.ts';
+import { START_MS, type LockStats } from '../metrics.ts';
 
 export interface AdviceOptions {
   /**
