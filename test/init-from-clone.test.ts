@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { localize } from 'eslint-plugin-lockproof/text';
+import { localize } from '../eslint-plugin/src/support/text.ts';
 import { afterEach, expect, test, vi } from 'vitest';
 import { chooseManager } from '../eslint-plugin/src/cli/install/choose-manager.ts';
 import { CHOSEN_MANAGER, managerOf } from '../eslint-plugin/src/cli/shared/project.ts';

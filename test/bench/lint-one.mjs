@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
-import { mayContainLock } from 'eslint-plugin-lockproof/gate';
+import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
 import { median } from '../../scripts/median.mjs';
 import { sources } from '../../scripts/npm-package.mjs';
 

@@ -7,7 +7,7 @@ import { runInNewContext } from 'node:vm';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
-import { mayContainLock } from 'eslint-plugin-lockproof/gate';
+import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { sources, unpackedAll } from '../../scripts/npm-package.mjs';
 

@@ -1,6 +1,6 @@
 /** Nobody thinks of a TTL in milliseconds. */
 import { expect, it } from 'vitest';
-import { durationIn } from 'eslint-plugin-lockproof/text';
+import { durationIn } from '../../eslint-plugin/src/support/text.ts';
 
 it.each([
   [600_000, '10 min', '10 分钟'],

@@ -1,5 +1,5 @@
 /** The rules' pages, which are packaged with the extension. The manifest makes them open as a preview. */
-import { languageOf } from 'eslint-plugin-lockproof/text';
+import { languageOf } from '../../../eslint-plugin/src/support/text.ts';
 import { commands, env, Uri } from 'vscode';
 import { withoutPrefix } from '../protocol/names.ts';
 

@@ -2,7 +2,7 @@
  * All settings under `lockproof.*`, with their defaults and texts. The manifest, its texts in both languages and the tables of the
  * READMEs are written from here by `npm run generate`.
  */
-import type { Text } from 'eslint-plugin-lockproof/text';
+import type { Text } from '../../../eslint-plugin/src/support/text.ts';
 
 export type Level = 'off' | 'hint' | 'info' | 'warning' | 'error';
 

@@ -1,5 +1,5 @@
 /** Moves findings along with a text that has not been analysed: it does not parse, or the user is still typing. */
-import { mayContainLock } from 'eslint-plugin-lockproof/gate';
+import { mayContainLock } from '../../../eslint-plugin/src/workspace/prefilter.ts';
 import type { Range } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { EditorFinding } from './analysis/types.ts';

@@ -1,6 +1,6 @@
 /** The current result of each open document. The project model caches the analysis, so asking again is cheap, except during a plan. */
 import { basename } from 'node:path';
-import { mayContainLock } from 'eslint-plugin-lockproof/gate';
+import { mayContainLock } from '../../../eslint-plugin/src/workspace/prefilter.ts';
 import type { CancellationToken } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { ANALYSED, type StatusParams } from '../protocol/messages.ts';

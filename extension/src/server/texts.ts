@@ -1,5 +1,5 @@
 /** The server's own messages. Those of findings and fixes come from the plugin. */
-import { localize, message, type Localized, type Text } from 'eslint-plugin-lockproof/text';
+import { localize, message, type Localized, type Text } from '../../../eslint-plugin/src/support/text.ts';
 import { catalog as race } from './answers/race-texts.ts';
 import { catalog as install } from './install/texts.ts';
 

@@ -1,6 +1,6 @@
 /** The editor's window: its folders, language, capabilities, trust and settings. */
 import { basename } from 'node:path';
-import { languageOf } from 'eslint-plugin-lockproof/text';
+import { languageOf } from '../../../eslint-plugin/src/support/text.ts';
 import {
   DidChangeConfigurationNotification,
   DidChangeWatchedFilesNotification,

@@ -12,7 +12,7 @@ import {
   type TreeItem,
 } from 'vscode';
 import type { Location } from 'vscode-languageclient';
-import { durationIn } from 'eslint-plugin-lockproof/text';
+import { durationIn } from '../../../../eslint-plugin/src/support/text.ts';
 import type {
   HelperDefect,
   LockEntry,

@@ -6,7 +6,7 @@ import {
   type Lock,
   type LockRace,
 } from 'eslint-plugin-lockproof/project';
-import { durationIn } from 'eslint-plugin-lockproof/text';
+import { durationIn } from '../../../../eslint-plugin/src/support/text.ts';
 import type { RaceStep } from '../../protocol/messages.ts';
 import { editsBetween } from './edits.ts';
 import type { Context } from './projects.ts';

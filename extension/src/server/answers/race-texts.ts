@@ -1,6 +1,6 @@
 /** The wording of a race's steps and consequences. */
 import type { RaceCost, RaceDeed } from 'eslint-plugin-lockproof/project';
-import { message, type Text } from 'eslint-plugin-lockproof/text';
+import { message, type Text } from '../../../../eslint-plugin/src/support/text.ts';
 
 type Describe = (who: string, other: string, ttl: string | null) => string;
 

@@ -1,5 +1,5 @@
 /** The messages of the runtime's install. */
-import { message } from 'eslint-plugin-lockproof/text';
+import { message } from '../../../../eslint-plugin/src/support/text.ts';
 import { MIN_NODE_MAJOR } from '../../../../eslint-plugin/src/api/internal.ts';
 import { DOCKER_TEXTS, INSTALL_TEXTS } from '../cli.ts';
 
