@@ -1,24 +1,13 @@
 /** The build skips what is unchanged, and never leaves a stale output. */
 import { execFileSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { updateStages } from '../scripts/build/update.ts';
+import { projectForSuite } from './support/project.ts';
 
 const TSC = join(import.meta.dirname, '../node_modules/typescript-7/bin/tsc');
-const root = mkdtempSync(join(tmpdir(), 'lockproof-build-'));
-afterAll(() => {
-  rmSync(root, { recursive: true });
-});
+const { folder: root } = projectForSuite();
 
 function write(path: string, value: string): void {
   writeFileSync(join(root, path), `export default '${value}';\n`);

@@ -1,21 +1,18 @@
 /** What the published figures rest on: the code that is measured, and how reports are compared with the labels. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { checkOut } from '../scripts/quality/checkout.ts';
 import { computeFigures, computeFixRate, countByCheck, countMutants } from '../scripts/quality/figures.ts';
 import { countRepaired } from '../scripts/quality/fix-rate.ts';
 import { parseLabels, readLabels, selectSample, SETS, WIDER_SET_SIZES } from '../scripts/quality/sample.ts';
 import { score } from '../scripts/quality/score.ts';
 import { listNewTypeErrors } from '../scripts/quality/type-errors.ts';
+import { projectForSuite, projectForTest } from './support/project.ts';
 
 describe('the code of a commit', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-quality-'));
-  afterAll(() => {
-    rmSync(folder, { recursive: true });
-  });
+  const { folder } = projectForSuite();
   const origin = join(folder, 'github/shop/stock');
   const git = (...args: string[]) =>
     execFileSync('git', ['-C', origin, '-c', 'user.name=a', '-c', 'user.email=a@b.c', ...args], {
@@ -183,14 +180,8 @@ it.each([
   ['extends a package that is not installed', { extends: 'shared/base.json' }, []],
 ])('judges a new import() under a configuration that %s', (_, base, errors) => {
   const [original, fixed] = ['export {};', "export const load = () => import('node:fs');"].map((code) => {
-    const folder = mkdtempSync(join(tmpdir(), 'lockproof-quality-'));
-    onTestFinished(() => {
-      rmSync(folder, { recursive: true });
-    });
     const config = { ...base, compilerOptions: { target: 'ES2017', lib: ['ES2017'] } };
-    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
-    writeFileSync(join(folder, 'a.ts'), code);
-    return folder;
+    return projectForTest({ 'tsconfig.json': JSON.stringify(config), 'a.ts': code }).folder;
   });
   expect(listNewTypeErrors(original ?? '', fixed ?? '', ['a.ts'])).toEqual(errors);
 });

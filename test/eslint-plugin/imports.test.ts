@@ -1,27 +1,22 @@
 /** What other files do to a lock is seen: through relative imports, aliases, workspace packages and `require`. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { projectForTest, type Project } from '../support/project.ts';
 import { plugin } from './plugin.ts';
 
 let folder: string;
+let write: Project['write'];
 
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-imports-')));
+  ({ folder, write } = projectForTest());
 });
 
 afterEach(() => {
   vi.useRealTimers();
-  rmSync(folder, { recursive: true, force: true });
 });
-
-function write(path: string, text: string): void {
-  mkdirSync(dirname(join(folder, path)), { recursive: true });
-  writeFileSync(join(folder, path), text);
-}
 
 function messagesOn(path: string, text: string, settings: object = {}): Linter.LintMessage[] {
   const config: Linter.Config[] = [

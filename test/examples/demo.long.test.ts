@@ -1,7 +1,6 @@
 /** `npm run demo` as a process of its own. */
 import { spawn } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
@@ -9,6 +8,7 @@ import { startRedisServer } from 'lockproof/testing';
 import type { Result } from 'order-inventory/demo/demo.js';
 import { describe as inTurn, expect, test as oneByOne } from 'vitest';
 import { copyOutside } from '../support/copy-outside.ts';
+import { buildProject } from '../support/project.ts';
 import { V8_FLAGS } from '../support/v8-flags.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../examples/order-inventory/', import.meta.url));
@@ -130,16 +130,12 @@ describe('on a Redis that has other keys', () => {
 
 describe('without a Redis', () => {
   test('lints, and says in one line how to get one', async () => {
-    const empty = await mkdtemp(join(tmpdir(), 'lockproof-no-redis-'));
-    try {
-      const { code, lines, text } = await runDemo({ PATH: empty });
-      expect(code).toBe(1);
-      expect(text).toContain('lockproof/no-blind-release');
-      expect(lines.at(-1)).toMatch(/^No Redis .*npm run setup.*REDIS_URL/);
-      expect(text).not.toContain('The race');
-    } finally {
-      await rm(empty, { recursive: true });
-    }
+    using empty = buildProject();
+    const { code, lines, text } = await runDemo({ PATH: empty.folder });
+    expect(code).toBe(1);
+    expect(text).toContain('lockproof/no-blind-release');
+    expect(lines.at(-1)).toMatch(/^No Redis .*npm run setup.*REDIS_URL/);
+    expect(text).not.toContain('The race');
   });
 
   test('names the server of REDIS_URL that refuses, not its password', async () => {

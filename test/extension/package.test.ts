@@ -1,12 +1,12 @@
 /** The package as it is shipped. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, it } from 'vitest';
 import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.ts';
 import { findInstalledTool } from '../../scripts/tools/find-tool.ts';
+import { projectForTest } from '../support/project.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const cwd = join(root, 'extension');
@@ -69,11 +69,9 @@ it('has a page with the example and then all rules, and without links or build s
 });
 
 it('is at most 2.4 MB, with the runtime', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-vsix-'));
-  const vsix = join(folder, 'lockproof.vsix');
+  const vsix = projectForTest().at('lockproof.vsix');
   vsce('package', '--no-rewrite-relative-links', '--out', vsix);
   expect(statSync(vsix).size).toBeLessThanOrEqual(2_400_000);
-  rmSync(folder, { recursive: true });
 });
 
 it('names the packages that it bundles, with their licences', () => {

@@ -1,16 +1,13 @@
 /** The documented install for a project without a package.json: both tarballs, globally. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { projectForTest } from '../support/project.ts';
 import { WRONG } from '../support/wrong-go.ts';
 import { install, pack, run } from './support.ts';
 
 test('check reports the findings of a Go project, and writes nothing into it', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-go-project-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
+  const { folder } = projectForTest();
   const [project, prefix] = [join(folder, 'project'), join(folder, 'global')];
   mkdirSync(project);
   writeFileSync(join(project, 'order.go'), WRONG);

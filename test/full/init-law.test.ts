@@ -1,9 +1,9 @@
 /** The law of `npm run init`: each command that passed before it passes after it, and each lint error is still reported. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { project } from '../eslint-plugin/cli/project.ts';
+import { projectForSuite } from '../support/project.ts';
 import { INIT, install, root, run, writeProject } from './support.ts';
 
 const LOCK = `import { Redis } from 'ioredis';
@@ -93,7 +93,7 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 };
 
-const tools = mkdtempSync(join(tmpdir(), 'lockproof-law-'));
+const { folder: tools } = projectForSuite();
 const env = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^npm_(?!config_registry)/.test(name)),
@@ -107,9 +107,6 @@ const env = {
 beforeAll(async () => {
   writeProject(tools, 'module', {});
   await install(tools, ['pnpm@10', 'yarn@1']);
-});
-afterAll(() => {
-  rmSync(tools, { recursive: true, force: true });
 });
 
 /** The error of a failed command has all of its output. */

@@ -1,9 +1,9 @@
 /** The lines of the linter's README, typed into fresh projects: every ESLint, every kind of module, workspaces, Next.js. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { readMarkdown } from '../support/markdown.ts';
+import { projectForSuite } from '../support/project.ts';
 import { install, pack, packageNameOf, root, run, writeProject } from './support.ts';
 
 const readme = readFileSync(join(root, 'eslint-plugin/README.md'), 'utf8');
@@ -12,16 +12,12 @@ const block = (purpose: string): string =>
   fences.find(({ info }) => info.endsWith(` ${purpose}`))?.code ?? '';
 const packages = ['eslint-plugin-lockproof'];
 
-let folder: string;
+const { folder } = projectForSuite();
 const tarballs: Record<string, string> = {};
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'lockproof-installing-'));
   tarballs['eslint-plugin-lockproof'] = await pack('eslint-plugin', folder);
   tarballs.lockproof = await pack('runtime', folder);
-});
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const packed = (names: readonly string[]): string[] =>

@@ -1,27 +1,25 @@
 /** The Next.js example in a real Next.js, which takes 350 MB: built and served with the packed runtime. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startSurroundings, type Surroundings } from '../examples/frameworks/surroundings.ts';
+import { projectForSuite } from '../support/project.ts';
 import { until } from '../support/until.ts';
 import { install, pack, root, run, writeProject } from './support.ts';
 
 const LAYOUT = 'export default ({ children }) => <html><body>{children}</body></html>;\n';
 
-let folder: string;
+const { folder } = projectForSuite();
 let around: Surroundings;
 let server: ChildProcess | undefined;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'lockproof-next-'));
   around = await startSurroundings(['apple']);
 });
 afterAll(async () => {
   server?.kill('SIGKILL');
   await around.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test('Next.js builds the route and serves it', async () => {

@@ -1,17 +1,14 @@
 /** The language server as other editors get it: packed, installed from the tarball, started by its name. */
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { projectForTest } from '../support/project.ts';
 import { install, pack, writeProject } from './support.ts';
 import { LanguageServer } from '../extension/support/language-server.ts';
 import { wrongLock } from '../extension/support/project.ts';
 
 it('lints and tells the story after an install from npm', async () => {
-  const folder = mkdtempSync(join(realpathSync(tmpdir()), 'lockproof-server-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
+  const { folder } = projectForTest();
   writeProject(folder, 'module', {});
   await install(folder, [await pack('extension/language-server', folder)]);
   const bundle = realpathSync(join(folder, 'node_modules/.bin/lockproof-language-server'));

@@ -1,12 +1,12 @@
 /** Install, lint and fix with each package manager, in a workspace. The editor's action installs the runtime, also for a teammate's clone. */
-import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.ts';
 import { ADD_RUNTIME } from '../../extension/src/protocol/names.ts';
 import { LanguageServer } from '../extension/support/language-server.ts';
 import { MUTEX, mutexCaller, REDIS } from '../extension/support/samples.ts';
+import { projectForSuite } from '../support/project.ts';
 import { ownRedis } from '../support/redis.ts';
 import { INIT, install, pack, root as lockproofClone, run, writeProject } from './support.ts';
 
@@ -39,7 +39,7 @@ process.exit();
 `;
 
 const { server: redis } = await ownRedis();
-const folder = mkdtempSync(join(realpathSync(tmpdir()), 'lockproof-managers-'));
+const { folder } = projectForSuite();
 let plugin: string;
 let env: NodeJS.ProcessEnv;
 
@@ -60,9 +60,6 @@ beforeAll(async () => {
     YARN_UNSAFE_HTTP_WHITELIST: registry.hostname,
     YARN_ENABLE_TELEMETRY: '0',
   };
-});
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test.each([

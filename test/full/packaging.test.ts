@@ -1,22 +1,18 @@
 /** The packed plugin, installed as users install it: ESLint 8, 9 and 10, every kind of config, with and without TypeScript. */
 import type { ExecFileOptions } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { findTool } from '../../scripts/tools/find-tool.ts';
+import { projectForSuite } from '../support/project.ts';
 import { install, pack, root, run, writeProject } from './support.ts';
 
-let folder: string;
+const { folder } = projectForSuite();
 const tarballs: Record<string, string> = {};
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'lockproof-packed-'));
   for (const name of ['eslint-plugin', 'runtime']) tarballs[name] = await pack(name, folder);
-});
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const TYPESCRIPT = `import { Redis } from 'ioredis';

@@ -1,10 +1,10 @@
 /** The commands that the pages show for this repository, typed as they stand there, in their order. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { projectForSuite, projectForTest } from '../support/project.ts';
 import { clones, ofRepository } from './commands.ts';
 import { root, run, writeProject } from './support.ts';
 
@@ -23,19 +23,12 @@ const exitCodeOf = (command: string): number => (/^diff | check /.test(command) 
 /** What a server says when it is there; a later command ends it. */
 const SERVES = /http:\/\/(?:localhost|127\.0\.0\.1):\d+/;
 /** Outside of `test/`, whose files `check` would skip. */
-const yourProject = mkdtempSync(join(tmpdir(), 'lockproof-shop-'));
-cpSync(join(root, 'test/full/fixtures/shop'), yourProject, { recursive: true });
+const { folder: yourProject } = projectForSuite({}, { template: join(root, 'test/full/fixtures/shop') });
 writeProject(yourProject, 'module', {});
-afterAll(() => {
-  rmSync(yourProject, { recursive: true });
-});
 const servers: Promise<unknown>[] = [];
 
 test.each(clones)('$command', async ({ command }) => {
-  const cwd = mkdtempSync(join(tmpdir(), 'lockproof-clone-'));
-  onTestFinished(() => {
-    rmSync(cwd, { recursive: true });
-  });
+  const { folder: cwd } = projectForTest();
   const script = `${command.replace('REPOSITORY_URL', '"$0"')} && cat package.json`;
   const { stdout } = await run('sh', ['-c', script, root], { cwd });
   expect(JSON.parse(stdout)).toMatchObject({ name: 'lockproof' });
@@ -75,10 +68,7 @@ test.each(commands.filter(isForEditor))(
   async (command) => {
     const prepared = await run('node', ['scripts/setup/e2e.mjs'], { cwd: root });
     const { vscode } = JSON.parse(prepared.stdout) as { vscode: string };
-    const home = mkdtempSync(join(tmpdir(), 'lockproof-code-'));
-    onTestFinished(() => {
-      rmSync(home, { recursive: true, force: true });
-    });
+    const { folder: home } = projectForTest();
     const args = [join(vscode, 'server/out/server-main.js'), ...command.split(' ').slice(1)];
     const { stdout } = await run(join(vscode, 'node'), args, { cwd: root, env: { HOME: home } });
     expect(stdout).toContain('successfully installed');

@@ -1,22 +1,19 @@
 /** The packed runtime in users' projects: CommonJS under NestJS, ES modules, and every Node version that it supports. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { projectForSuite } from '../support/project.ts';
 import { install, pack, run, writeProject } from './support.ts';
 
-let folder: string;
+const { folder } = projectForSuite();
 let tarball: string;
 let server: RedisServer;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'lockproof-runtime-'));
   [tarball, server] = await Promise.all([pack('runtime', folder), startRedisServer()]);
 });
 afterAll(async () => {
   await server.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Runs a program of a project against our server: it must end by itself. */

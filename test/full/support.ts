@@ -1,8 +1,8 @@
 /** Projects of users: packed tarballs, a folder of their own, an install. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { writeFiles } from '../support/project.ts';
 
 export const run = promisify(execFile);
 export const root = join(import.meta.dirname, '../..');
@@ -20,10 +20,7 @@ export function writeProject(
   files: Readonly<Record<string, string>>,
 ): void {
   const manifest = JSON.stringify({ name: 'fixture', private: true, type });
-  for (const [file, text] of Object.entries({ ...files, 'package.json': manifest })) {
-    mkdirSync(dirname(join(path, file)), { recursive: true });
-    writeFileSync(join(path, file), text);
-  }
+  writeFiles(path, { ...files, 'package.json': manifest });
 }
 
 export const install = (path: string, packages: readonly string[]): Promise<unknown> =>

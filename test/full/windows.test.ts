@@ -1,14 +1,14 @@
 /** The packed command and plugin under Windows Node, in Wine. `LOCKPROOF_WINDOWS_NODE` may name a `node.exe` to use. */
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requireTools } from '../../scripts/setup/tools.mjs';
 import { WRONG } from '../eslint-plugin/cli/project.ts';
+import { projectForSuite } from '../support/project.ts';
 import { install, pack, run, writeProject } from './support.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'lockproof-windows-'));
+const { folder } = projectForSuite();
 const cwd = join(folder, '我的 shop');
 const CLI = 'node_modules/lockproof/bin/lockproof.js';
 const env: NodeJS.ProcessEnv = {
@@ -53,7 +53,6 @@ beforeAll(async () => {
 }, 900_000);
 afterAll(() => {
   spawnSync('wineserver', ['--wait'], { env });
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test("ESLint fails after init, and passes after cmd.exe has run the fix from check's hint", () => {

@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import { startRedisServer } from '../../runtime/src/testing/redis-server.ts';
+import { projectForTest } from '../support/project.ts';
 
 /** On its first run, this lets a rival server take the port, and starts only after the rival has answered and been asked again. */
 const LOSES_ITS_PORT = `#!/bin/sh
@@ -17,7 +17,7 @@ exec redis-server "$@"
 `;
 
 test('a server that has taken the free port first is not mistaken for the new one', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-rival-'));
+  const { folder } = projectForTest();
   const binary = join(folder, 'server.sh');
   writeFileSync(binary, LOSES_ITS_PORT, { mode: 0o755 });
   const server = await startRedisServer({ binary });
@@ -26,7 +26,6 @@ test('a server that has taken the free port first is not mistaken for the new on
     redis.disconnect();
     process.kill(Number(readFileSync(join(folder, 'rival.pid'), 'utf8')));
     await server.stop();
-    rmSync(folder, { recursive: true });
   });
   expect(await redis.info('server')).toContain(`process_id:${server.pid}\r`);
 });

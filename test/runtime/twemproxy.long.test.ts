@@ -1,7 +1,6 @@
 /** The runtime and `doctor` behind a real sharding proxy. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
@@ -11,12 +10,13 @@ import { stringify } from 'yaml';
 import { freePort } from '../../runtime/src/testing/redis-server.ts';
 import { requireTools } from '../../scripts/setup/tools.mjs';
 import { lockproof } from '../eslint-plugin/cli/lockproof.ts';
+import { projectForSuite } from '../support/project.ts';
 
 requireTools({ commands: ['nutcracker'], apt: ['nutcracker'], brew: ['twemproxy'] });
 
 const shards = await Promise.all([startRedisServer(), startRedisServer()]);
 const listen = `127.0.0.1:${await freePort()}`;
-const folder = mkdtempSync(join(tmpdir(), 'lockproof-twemproxy-'));
+const { folder } = projectForSuite();
 const servers = shards.map(({ host, port }, index) => `${host}:${port}:1 shard${index}`);
 writeFileSync(
   join(folder, 'proxy.yml'),
@@ -39,7 +39,6 @@ afterAll(async () => {
   redis.disconnect();
   proxy.kill();
   await Promise.all(shards.map((shard) => shard.stop()));
-  rmSync(folder, { recursive: true });
 });
 
 test('several keys are locked only if they share a shard', async () => {

@@ -1,8 +1,7 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterAll } from 'vitest';
 import { installRuntime } from './installed-runtime.ts';
+import { projectForSuite } from './project.ts';
 
 const PACKAGES = join(import.meta.dirname, '../../node_modules');
 
@@ -12,10 +11,7 @@ const PACKAGES = join(import.meta.dirname, '../../node_modules');
  * Imports in the copy find the folder's own packages, then the installed runtime, then this repository's packages.
  */
 export function copyOutside(folder: string): string {
-  const outer = mkdtempSync(join(realpathSync(tmpdir()), 'lockproof-copy-'));
-  afterAll(() => {
-    rmSync(outer, { recursive: true, force: true });
-  });
+  const { folder: outer } = projectForSuite();
   symlinkSync(PACKAGES, join(outer, 'node_modules'), 'dir');
   mkdirSync(join(outer, 'inner/node_modules'), { recursive: true });
   symlinkSync(installRuntime(), join(outer, 'inner/node_modules/lockproof'), 'dir');

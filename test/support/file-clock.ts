@@ -1,6 +1,5 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { statSync } from 'node:fs';
+import { buildProject } from './project.ts';
 import { until } from './until.ts';
 
 /**
@@ -8,15 +7,11 @@ import { until } from './until.ts';
  * a second, and two writes within one tick look like one.
  */
 export async function untilFileClockTicks(): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-clock-'));
+  using project = buildProject();
   const touch = (): number => {
-    writeFileSync(join(folder, 'probe'), 'x');
-    return statSync(join(folder, 'probe')).ctimeMs;
+    project.write('probe', 'x');
+    return statSync(project.at('probe')).ctimeMs;
   };
-  try {
-    const start = touch();
-    await until('the clock of the file system ticks', () => touch() > start);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const start = touch();
+  await until('the clock of the file system ticks', () => touch() > start);
 }

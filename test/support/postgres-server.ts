@@ -1,11 +1,11 @@
 /** Starts a PostgreSQL server of one's own: a data directory in a temporary folder, and a Unix socket in it instead of a port. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, chownSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, chownSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
 import { requirePostgres } from '../../scripts/setup/tools.mjs';
+import { buildProject } from './project.ts';
 import { until } from './until.ts';
 
 export interface PostgresServer {
@@ -22,7 +22,7 @@ const USER = 'lockproof';
 
 export async function startPostgresServer(): Promise<PostgresServer> {
   const programs = requirePostgres();
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-pg-'));
+  const { folder, remove } = buildProject();
   const data = join(folder, 'data');
   const owner = ownerOf(folder);
   const options = { ...owner, cwd: folder };
@@ -57,7 +57,7 @@ export async function startPostgresServer(): Promise<PostgresServer> {
     process.off('exit', endWithUs);
     if (child.exitCode === null) child.kill('SIGINT'); // a fast shutdown: open connections are ended
     await exited;
-    rmSync(folder, { recursive: true, force: true });
+    remove();
   };
   try {
     await until('PostgreSQL answers', async () => {

@@ -1,10 +1,10 @@
 /** Servers as users run them: alone, as a Cluster, behind a Sentinel. Real processes, ended by `stop`. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, Redis } from 'ioredis';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { requireServer } from '../../scripts/setup/servers.mjs';
+import { buildProject } from './project.ts';
 import { until } from './until.ts';
 
 /** The servers that the runtime is tested on, by the names of their releases. */
@@ -127,7 +127,7 @@ async function startSentinel(server: ServerName = 'Redis 7.0'): Promise<RunningS
   const connection = new Redis(replica.url);
   await untilFollowed([connection]);
   connection.disconnect();
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-sentinel-'));
+  const { folder, remove } = buildProject();
   const file = join(folder, 'sentinel.conf');
   writeFileSync(
     file,
@@ -152,7 +152,7 @@ async function startSentinel(server: ServerName = 'Redis 7.0'): Promise<RunningS
     async stop() {
       await sentinel.stop();
       await Promise.all([primary.stop(), replica.stop()]);
-      rmSync(folder, { recursive: true });
+      remove();
     },
   };
 }

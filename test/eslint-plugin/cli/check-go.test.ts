@@ -1,25 +1,13 @@
 /** `lockproof check` in a Go project: nothing is installed there, and there is no package.json. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { projectForTest, type Files } from '../../support/project.ts';
 import { check, type CheckJson } from './lockproof.ts';
 import { WRONG as WITH_REQUEST_CONTEXT } from '../../support/wrong-go.ts';
 
 /** A release on the request's context would be a third finding. */
 const WRONG = WITH_REQUEST_CONTEXT.replace('Del(ctx', 'Del(context.Background()');
 
-function goProject(files: Readonly<Record<string, string>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-go-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
-  for (const [file, text] of Object.entries({ 'go.mod': 'module shop\n', ...files })) {
-    mkdirSync(dirname(join(folder, file)), { recursive: true });
-    writeFileSync(join(folder, file), text);
-  }
-  return folder;
-}
+const goProject = (files: Files): string => projectForTest({ 'go.mod': 'module shop\n', ...files }).folder;
 
 test('findings are printed with their places and the right code, in both languages', async () => {
   const folder = goProject({ 'order/order.go': WRONG });

@@ -1,8 +1,8 @@
 /** `lockproof check` in projects in other languages: nothing is installed there, and there is no package.json. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { projectForTest } from '../../support/project.ts';
 import { checkJson, lockproofHere } from './lockproof.ts';
 
 const JAVA = `package com.shop;
@@ -42,18 +42,6 @@ const redis = new Redis();
 export const end = (id) => redis.del(\`order:lock:\${id}\`);
 `;
 
-function folderWith(files: Readonly<Record<string, string>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-languages-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
-  for (const [file, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, file)), { recursive: true });
-    writeFileSync(join(folder, file), content);
-  }
-  return folder;
-}
-
 test.each([
   {
     language: 'java',
@@ -72,7 +60,7 @@ test.each([
 ])(
   '$language: findings with their places; a key that Node deletes is the same lock; tests are left out',
   async ({ language, text, service, itsTest, places: [taken, released] }) => {
-    const folder = folderWith({ [service]: text, [itsTest]: text, 'end.js': END });
+    const { folder } = projectForTest({ [service]: text, [itsTest]: text, 'end.js': END });
     const { code, stdout, stderr } = await lockproofHere(['check', '--languages', language], {
       cwd: folder,
       env: { CI: '' },

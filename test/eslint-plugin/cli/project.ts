@@ -1,10 +1,6 @@
 /** Temporary user projects, with links to the workspace's packages. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { onTestFinished } from 'vitest';
 import { installRuntime } from '../../support/installed-runtime.ts';
-import { root } from './lockproof.ts';
+import { projectForTest, type Contents } from '../../support/project.ts';
 
 export const LINTER = ['eslint', 'eslint-plugin-lockproof'];
 
@@ -24,26 +20,11 @@ export async function run(key, work) {
  * @param packages their names, as below `node_modules`
  * @param files their texts by their paths
  */
-export function project(
-  packages: readonly string[],
-  files: Readonly<Record<string, string | Buffer>>,
-): string {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-cli-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
-  for (const name of packages) {
-    const link = join(folder, 'node_modules', name);
-    mkdirSync(dirname(link), { recursive: true });
-    // Projects without the linter run their code, and `prove` must share its copy of the runtime with that code.
-    const isCopy = name === 'lockproof' && packages.includes('eslint-plugin-lockproof');
-    symlinkSync(isCopy ? installRuntime() : join(root, 'node_modules', name), link);
-  }
+export function project(packages: readonly string[], files: Contents): string {
+  // Projects without the linter run their code, and `prove` must share its copy of the runtime with that code.
+  const isCopy = packages.includes('lockproof') && packages.includes('eslint-plugin-lockproof');
+  const runtime = isCopy ? installRuntime() : undefined;
   const dependencies = packages.includes('lockproof') ? { lockproof: 'file:lockproof.tgz' } : undefined;
   const manifest = JSON.stringify({ type: 'module', dependencies });
-  for (const [file, text] of Object.entries({ 'package.json': manifest, ...files })) {
-    mkdirSync(dirname(join(folder, file)), { recursive: true });
-    writeFileSync(join(folder, file), text);
-  }
-  return folder;
+  return projectForTest({ 'package.json': manifest, ...files }, { packages, runtime }).folder;
 }

@@ -1,8 +1,6 @@
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { createProject } from 'eslint-plugin-lockproof/project';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { projectForTest } from '../../support/project.ts';
 import { setUp } from '../project/support.ts';
 import { manifest } from './fix-project.ts';
 
@@ -24,13 +22,8 @@ async function applyFixes(
   text: string,
   { isOneByOne = false } = {},
 ): Promise<{ text: string; versions: number }> {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-loop-')));
-  onTestFinished(() => {
-    rmSync(root, { recursive: true, force: true });
-  });
-  const path = join(root, 'run.js');
-  writeFileSync(join(root, 'package.json'), manifest(true));
-  writeFileSync(path, text);
+  const { folder: root, at } = projectForTest({ 'package.json': manifest(true), 'run.js': text });
+  const path = at('run.js');
   const project = createProject({ root });
   const summaries = new Set<object>();
   let current = text;

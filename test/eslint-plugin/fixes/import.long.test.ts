@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import tsParser from '@typescript-eslint/parser';
 import { Linter, type ESLint } from 'eslint';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { projectForSuite } from '../../support/project.ts';
 import { javascript, typescript, type ImportCase } from './import-cases.ts';
 
 const rulePath = join(import.meta.dirname, 'fixtures/import-rule.mjs');
@@ -13,22 +12,10 @@ const { default: plugin } = (await import(pathToFileURL(rulePath).href)) as { de
 
 const root = join(import.meta.dirname, '../../..');
 
-let folder: string;
-
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'lockproof-import-'));
-  write('esm/package.json', '{"type":"module"}');
-  write('cjs/package.json', '{}');
+const { folder, write } = projectForSuite({
+  'esm/package.json': '{"type":"module"}',
+  'cjs/package.json': '{}',
 });
-
-afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
-});
-
-function write(path: string, text: string): void {
-  mkdirSync(dirname(join(folder, path)), { recursive: true });
-  writeFileSync(join(folder, path), text);
-}
 
 type Parser = 'espree, as a module' | 'espree, as CommonJS' | 'TypeScript';
 

@@ -1,18 +1,15 @@
 /** The safe fix goes through a general store for the lock alone. The fixed lock survives its race on Redis, and a cache sends what it did. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import type { Redis } from 'ioredis';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { projectForTest } from '../../support/project.ts';
 import { ownRedis } from '../../support/redis.ts';
 import { fixProject, type Files } from './fix-project.ts';
 import { printResult } from './golden/print-result.ts';
 import { listNewTypeErrors, type Versions } from './golden/type-errors.ts';
 import { listProjects } from './stores.ts';
 
-const MODULES = join(import.meta.dirname, '../../../node_modules');
 const { server, redis } = await ownRedis();
 
 interface Program {
@@ -22,21 +19,17 @@ interface Program {
 }
 
 function load(files: Files): Program {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-store-')));
-  mkdirSync(join(root, 'node_modules'));
-  for (const name of ['ioredis', 'lockproof'])
-    symlinkSync(realpathSync(join(MODULES, name)), join(root, 'node_modules', name), 'junction');
+  const { at, write } = projectForTest({}, { packages: ['ioredis', 'lockproof'] });
   const define = { 'process.env.STORE_URL': JSON.stringify(server.url) };
   const names = ['store', 'harvest', 'weather'];
   for (const name of names) {
     const { code } = transformSync(files[`${name}.ts`] ?? '', { loader: 'ts', format: 'cjs', define });
-    writeFileSync(join(root, `${name}.js`), code);
+    write(`${name}.js`, code);
   }
-  const require = createRequire(join(root, 'main.js'));
+  const require = createRequire(at('main.js'));
   const program = Object.assign({}, ...names.map((name) => require(`./${name}.js`) as object)) as Program;
   onTestFinished(() => {
     program.redis.disconnect();
-    rmSync(root, { recursive: true, force: true });
   });
   return program;
 }

@@ -1,9 +1,7 @@
 /** The built plugin on a file of a package in another language, as a user runs it. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, extname, join } from 'node:path';
+import { extname, join } from 'node:path';
 import { Linter } from 'eslint';
-import { onTestFinished } from 'vitest';
+import { projectForTest } from '../../support/project.ts';
 import { plugin } from '../plugin.ts';
 
 export interface Options {
@@ -13,19 +11,6 @@ export interface Options {
   beside?: Readonly<Record<string, string>>;
 }
 
-/** Writes files into a folder that lasts for one test. */
-export function writeProject(files: Readonly<Record<string, string>>): string {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-package-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
-  for (const [path, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), content);
-  }
-  return folder;
-}
-
 /** @param file the path of the text within the package */
 export function lintPackage(
   parser: Linter.Parser,
@@ -33,7 +18,7 @@ export function lintPackage(
   text: string,
   { preset = 'recommended', language = 'en', beside = {} }: Options,
 ): Linter.LintMessage[] {
-  const folder = writeProject({ ...beside, [file]: text });
+  const { folder } = projectForTest({ ...beside, [file]: text });
   const files = [`**/*${extname(file)}`];
   const config: Linter.Config = {
     files,

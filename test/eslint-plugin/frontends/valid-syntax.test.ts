@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { createProject, type FileSummary } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { writeProject } from './lint-package.ts';
+import { projectForTest } from '../../support/project.ts';
 import { goAcquire, goJob } from './programs/go.ts';
 import { javaAcquire, javaJob } from './programs/java.ts';
 import { pythonAcquire, pythonJob } from './programs/python.ts';
@@ -21,7 +21,7 @@ const python = (code: string): [string, string] => [
 ];
 
 function summarize([name, text]: readonly [string, string]): Promise<FileSummary> {
-  const root = writeProject({ [name]: text });
+  const { folder: root } = projectForTest({ [name]: text });
   return createProject({ root }).summarize(join(root, name));
 }
 

@@ -1,8 +1,6 @@
 /** The plugin on files in a folder of its own, as a user runs it. */
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
 import { ESLint, type Linter } from 'eslint';
+import { buildProject } from '../../support/project.ts';
 import { plugin } from '../plugin.ts';
 
 export interface Linted {
@@ -23,24 +21,17 @@ export async function lintFile(
   text: string,
   { configs = [], ...options }: Options = {},
 ): Promise<Linted> {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-lua-')));
-  try {
-    const path = join(folder, name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
-    const eslint = new ESLint({
-      cwd: folder,
-      overrideConfigFile: true,
-      overrideConfig: [plugin.configs.lua, ...configs],
-      ...options,
-    });
-    const results = await eslint.lintFiles(['.']);
-    if (options.fix) await ESLint.outputFixes(results);
-    const messages = results.flatMap((result) => result.messages);
-    return { reports: messages.map(summary), messages, text: readFileSync(path, 'utf8') };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using project = buildProject({ [name]: text });
+  const eslint = new ESLint({
+    cwd: project.folder,
+    overrideConfigFile: true,
+    overrideConfig: [plugin.configs.lua, ...configs],
+    ...options,
+  });
+  const results = await eslint.lintFiles(['.']);
+  if (options.fix) await ESLint.outputFixes(results);
+  const messages = results.flatMap((result) => result.messages);
+  return { reports: messages.map(summary), messages, text: project.read(name) };
 }
 
 function summary({ line, column, endLine, endColumn, messageId, message }: Linter.LintMessage): string {

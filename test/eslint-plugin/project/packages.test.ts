@@ -1,28 +1,25 @@
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { installedMajor, moduleTypeOf } from '../../../eslint-plugin/src/workspace/packages.ts';
 import { untilFileClockTicks } from '../../support/file-clock.ts';
+import { projectForTest, writeFiles } from '../../support/project.ts';
 
 let folder: string;
 
 const at = (path: string): string => join(folder, path);
 
 function manifest(path: string, json: object): string {
-  const file = join(at(path), 'package.json');
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, JSON.stringify(json));
-  return file;
+  writeFiles(at(path), { 'package.json': JSON.stringify(json) });
+  return join(at(path), 'package.json');
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'lockproof-project-'));
+  ({ folder } = projectForTest());
 });
 
 afterEach(() => {
   vi.useRealTimers();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 describe('moduleTypeOf', () => {

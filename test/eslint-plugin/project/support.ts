@@ -1,14 +1,12 @@
 /** Temporary projects for the tests of the project model. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { relative } from 'node:path';
 import {
   createProject,
   languageOfFile,
   type Location,
   type ProjectOptions,
 } from 'eslint-plugin-lockproof/project';
-import { onTestFinished } from 'vitest';
+import { projectForTest, type Contents } from '../../support/project.ts';
 
 export const CLIENT = "import { Redis } from 'ioredis'; const redis = new Redis();\n";
 
@@ -27,20 +25,8 @@ export const CORRECT = WRONG.replace(
   `if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, token))) console.warn('lost', key);`,
 );
 
-export function setUp(
-  files: Readonly<Record<string, string | Uint8Array>>,
-  options: Partial<ProjectOptions> = {},
-) {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-model-')));
-  onTestFinished(() => {
-    rmSync(root, { recursive: true });
-  });
-  const at = (name: string): string => join(root, name);
-  const write = (name: string, content: string | Uint8Array): void => {
-    mkdirSync(dirname(at(name)), { recursive: true });
-    writeFileSync(at(name), content);
-  };
-  for (const [name, content] of Object.entries(files)) write(name, content);
+export function setUp(files: Contents, options: Partial<ProjectOptions> = {}) {
+  const { folder: root, at, write } = projectForTest(files);
   const project = createProject({ root, ...options });
   const summarize = (name: string) => project.summarize(at(name));
   return {

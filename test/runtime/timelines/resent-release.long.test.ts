@@ -1,12 +1,10 @@
 /** Cluster and Sentinel clients resend a command by themselves when a TCP reset takes its reply. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
 import { startFaultProxy, startRedisServer, type FaultProxy } from 'lockproof/testing';
 import { expect, test, type TestContext } from 'vitest';
 import { clientKinds, nameOf } from '../../support/clients.ts';
+import { buildProject } from '../../support/project.ts';
 import { SENTINEL_GROUP } from '../../support/topologies.ts';
 import { until } from '../../support/until.ts';
 
@@ -22,13 +20,13 @@ async function announceInSentinel(
   { host, port }: FaultProxy,
   onEnd: TestContext['onTestFinished'],
 ): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-sentinel-'));
-  const file = join(folder, 'sentinel.conf');
-  writeFileSync(file, `sentinel monitor ${SENTINEL_GROUP} ${host} ${port} 1`);
-  const sentinel = await startRedisServer({ args: [file, '--sentinel'] });
+  const { at, remove } = buildProject({
+    'sentinel.conf': `sentinel monitor ${SENTINEL_GROUP} ${host} ${port} 1`,
+  });
+  const sentinel = await startRedisServer({ args: [at('sentinel.conf'), '--sentinel'] });
   onEnd(async () => {
     await sentinel.stop();
-    rmSync(folder, { recursive: true });
+    remove();
   });
   return sentinel.url;
 }

@@ -4,29 +4,19 @@
  * Usage: node test/eslint-plugin/cli/baselines/record-baselines.ts COMMIT BUILT_CHECKOUT
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { buildProject, type Files } from '../../../support/project.ts';
 import { FAULTS, writeProject, type Fault } from './faulty-helpers.ts';
 import { UNREAD_KEYS } from './unread-keys.ts';
 
-type Files = Readonly<Record<string, string>>;
-
 function recordBaseline(program: string, files: Files): unknown {
-  const cwd = mkdtempSync(join(tmpdir(), 'lockproof-baseline-'));
-  try {
-    for (const [name, text] of Object.entries({ 'package.json': '{}', ...files })) {
-      mkdirSync(dirname(join(cwd, name)), { recursive: true });
-      writeFileSync(join(cwd, name), text);
-    }
-    const check = (...flags: string[]): string =>
-      execFileSync(process.execPath, [program, 'check', ...flags], { cwd, encoding: 'utf8' });
-    // A release without this flag records a missing baseline by itself.
-    check('--baseline', 'known.json', ...(/--update-baseline/.exec(check('--help')) ?? []));
-    return JSON.parse(readFileSync(join(cwd, 'known.json'), 'utf8'));
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  using project = buildProject({ 'package.json': '{}', ...files });
+  const check = (...flags: string[]): string =>
+    execFileSync(process.execPath, [program, 'check', ...flags], { cwd: project.folder, encoding: 'utf8' });
+  // A release without this flag records a missing baseline by itself.
+  check('--baseline', 'known.json', ...(/--update-baseline/.exec(check('--help')) ?? []));
+  return JSON.parse(project.read('known.json'));
 }
 
 function recordBaselines(commit: string, checkout: string): void {

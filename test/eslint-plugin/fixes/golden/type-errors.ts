@@ -1,7 +1,7 @@
 /** Compiles the TypeScript files of golden cases before and after their fixes, against the installed clients. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, posix } from 'node:path';
+import { join, posix } from 'node:path';
+import { buildProject } from '../../../support/project.ts';
 import type { Files } from '../fix-project.ts';
 
 export type Versions = Readonly<Record<'before' | 'after', Files>>;
@@ -72,20 +72,13 @@ function compile(texts: ReadonlyMap<string, string>): CompilerError[] {
 }
 
 function runCompiler(texts: ReadonlyMap<string, string>): string {
-  // Inside the repository, so that imports of packages resolve.
-  mkdirSync(join(ROOT, 'artifacts'), { recursive: true });
-  const cwd = mkdtempSync(join(ROOT, 'artifacts/golden-'));
-  try {
-    const config = JSON.stringify({ compilerOptions: OPTIONS, files: [...texts.keys()] });
-    for (const [path, text] of new Map(texts).set('tsconfig.json', config)) {
-      mkdirSync(dirname(join(cwd, path)), { recursive: true });
-      writeFileSync(join(cwd, path), text);
-    }
-    const args = [TSC, '--pretty', 'false', '--singleThreaded'];
-    const options = { cwd, encoding: 'utf8', maxBuffer: Infinity } as const;
-    const { stdout, stderr } = spawnSync(process.execPath, args, options);
-    return stdout + stderr;
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  const config = JSON.stringify({ compilerOptions: OPTIONS, files: [...texts.keys()] });
+  using project = buildProject(
+    { ...Object.fromEntries(texts), 'tsconfig.json': config },
+    { inRepository: true },
+  );
+  const args = [TSC, '--pretty', 'false', '--singleThreaded'];
+  const options = { cwd: project.folder, encoding: 'utf8', maxBuffer: Infinity } as const;
+  const { stdout, stderr } = spawnSync(process.execPath, args, options);
+  return stdout + stderr;
 }
