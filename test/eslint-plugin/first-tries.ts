@@ -1,11 +1,11 @@
 /** The snippets with which people first try the rules. Their labels are model-labelled; the rule of a right one is `none`. */
-import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { readArchive } from '../support/cases.ts';
 
-export const SNIPPETS = readFileSync(new URL('fixtures/first-tries.txt', import.meta.url), 'utf8')
-  .split(/^-- /m)
-  .slice(1)
-  .map((text) => {
-    const [, rule = '', extension = '', title = '', code = ''] =
-      /^(\S+) (\w+): (.*?) --\r?\n([^]*)$/.exec(text) ?? [];
-    return { rule, extension, title, code };
-  });
+const { files } = readArchive(join(import.meta.dirname, 'rules/fixtures/first-tries.txtar'));
+
+/** Each is named `RULE/TITLE.EXTENSION`. */
+export const SNIPPETS = Object.entries(files).map(([name, code]) => {
+  const [, rule = '', title = '', extension = ''] = /^(.+?)\/(.+)\.(\w+)$/.exec(name) ?? [];
+  return { rule, extension, title, code };
+});

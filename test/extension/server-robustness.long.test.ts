@@ -3,7 +3,7 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -47,14 +47,9 @@ async function start(
 const openLock = (server: LanguageServer, name = 'stock.ts', folder = project.folder) =>
   server.open(folder, name, 'typescript', wrongLock);
 
-function write(path: string, text: string): void {
-  mkdirSync(dirname(join(project.folder, path)), { recursive: true });
-  writeFileSync(join(project.folder, path), text);
-}
-
 // https://github.com/microsoft/vscode-eslint/issues/1390
 it('answers for a text without locks before it loads the TypeScript parser', async () => {
-  write('server/package.json', '{}');
+  project.write('server/package.json', '{}');
   for (const name of ['server.js', 'analysis.js', 'vendor.js'])
     cpSync(join(dirname(BUNDLE), name), join(project.folder, 'server', name));
   const server = await start(project.folder, { bundle: join(project.folder, 'server/server.js') });
@@ -103,7 +98,7 @@ it.each([
   ['throws', "throw new Error('no config today');"],
 ])('survives an ESLint configuration that %s', async (_, code) => {
   installEslint();
-  write('eslint.config.js', `// lockproof\n${code}\n`);
+  project.write('eslint.config.js', `// lockproof\n${code}\n`);
   const server = await start(project.folder, { trusted: true });
   expect(codes(await (await openLock(server)).diagnostics())).toEqual([TOKEN, RELEASE]);
   await until('the log says why', () => server.log.some((line) => line.includes('gave no levels')));
@@ -115,7 +110,7 @@ it.each([
   ['blocks its thread', 'for (;;);'],
 ])('exits when its editor is killed, and kills an ESLint configuration that %s', async (_, code) => {
   installEslint();
-  write('eslint.config.js', `// lockproof\n${code}\n`);
+  project.write('eslint.config.js', `// lockproof\n${code}\n`);
   const editor = spawn(process.execPath, ['--eval', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
   const server = await start(project.folder, { trusted: true, editor: editor.pid ?? 0 });
   void openLock(server);
@@ -148,14 +143,14 @@ it('pushes nothing to an editor that pulls', async () => {
 // https://github.com/microsoft/vscode-eslint/issues/2035
 it('reloads a changed ESLint configuration without a restart', async () => {
   installEslint();
-  write('eslint.config.js', eslintConfig({ [TOKEN]: 'off', [RELEASE]: 'warn' }));
+  project.write('eslint.config.js', eslintConfig({ [TOKEN]: 'off', [RELEASE]: 'warn' }));
   const server = await start(project.folder, { trusted: true });
   const document = await openLock(server);
   const levels = async () =>
     (await document.diagnostics()).map(({ code, severity }) => `${code ?? ''} ${severity ?? ''}`).join();
   await until('ESLint has said its levels', async () => (await levels()) === `${RELEASE} 2`);
 
-  write('eslint.config.js', eslintConfig({ [TOKEN]: 'error' }));
+  project.write('eslint.config.js', eslintConfig({ [TOKEN]: 'error' }));
   const uri = pathToFileURL(join(project.folder, 'eslint.config.js')).href;
   await server.refreshedBy(() =>
     server.connection.sendNotification(DidChangeWatchedFilesNotification.type, {
@@ -165,7 +160,7 @@ it('reloads a changed ESLint configuration without a restart', async () => {
   await until('it has said the new ones', async () => (await levels()) === `${TOKEN} 1`);
 
   // Half a configuration, during typing: the levels stay as they were.
-  write('eslint.config.js', '// lockproof\nexport default [');
+  project.write('eslint.config.js', '// lockproof\nexport default [');
   await server.refreshedBy(() =>
     server.connection.sendNotification(DidChangeWatchedFilesNotification.type, {
       changes: [{ uri, type: 2 }],
@@ -179,7 +174,7 @@ it('reloads a changed ESLint configuration without a restart', async () => {
 it('obeys the ignores and the settings of ESLint', async () => {
   installEslint();
   const config = eslintConfig({ [TOKEN]: 'error' });
-  write(
+  project.write(
     'eslint.config.js',
     config.replace(
       'export default [',
@@ -202,7 +197,7 @@ it.each([
   ['never names it', 'export default [{}];'],
 ])('checks the files that ESLint does not lint, if its configuration %s', async (_, config) => {
   installEslint();
-  write('eslint.config.js', config.replace('[', "[{ ignores: ['old/'] }, "));
+  project.write('eslint.config.js', config.replace('[', "[{ ignores: ['old/'] }, "));
   const server = await start(project.folder, { trusted: true });
   const ignored = await server.open(project.folder, 'old/order.go', 'go', WRONG);
   await until('ESLint has answered', async () => (await ignored.diagnostics()).length === 0);
@@ -299,8 +294,8 @@ it('applies no unsafe fix on save', async () => {
 
 // https://github.com/microsoft/vscode-eslint/issues/1737
 it('uses the dependencies of each package in a monorepo', async () => {
-  write('packages/shop/package.json', project.read('package.json'));
-  write('packages/web/package.json', '{ "name": "web", "type": "module" }');
+  project.write('packages/shop/package.json', project.read('package.json'));
+  project.write('packages/web/package.json', '{ "name": "web", "type": "module" }');
   const server = await start();
   const fixOf = async (name: string) => {
     const document = await openLock(server, name);
@@ -341,7 +336,7 @@ it('takes the settings of the innermost folder, also of folders within folders',
 // https://github.com/microsoft/vscode-eslint/issues/1596
 it('finds no `node` on the path, and needs none', async () => {
   installEslint();
-  write('eslint.config.js', eslintConfig({ [TOKEN]: 'error' }));
+  project.write('eslint.config.js', eslintConfig({ [TOKEN]: 'error' }));
   const server = await start(project.folder, { trusted: true, env: { PATH: '' } });
   const document = await openLock(server);
   await until('ESLint has said its levels', async () => (await document.diagnostics()).length === 1);
@@ -351,7 +346,7 @@ it('finds no `node` on the path, and needs none', async () => {
 it('finds and fixes locks in an untrusted workspace, without running its code', async () => {
   installEslint();
   const evidence = join(project.folder, 'was-run');
-  write(
+  project.write(
     'eslint.config.js',
     `// lockproof\nimport fs from 'node:fs';\nfs.writeFileSync('${evidence}', '');\nexport default [];\n`,
   );
@@ -425,7 +420,7 @@ it('reads no source of the project until a document has a lock', async () => {
     nodeArguments: ['--require', join(import.meta.dirname, 'support/note-reads.cjs')],
     env: { ...process.env, NOTED: noted },
   });
-  write('src/sum.ts', 'export const two = 1 + 1;');
+  project.write('src/sum.ts', 'export const two = 1 + 1;');
   await (
     await server.open(project.folder, 'src/sum.ts', 'typescript', project.read('src/sum.ts'))
   ).diagnostics();

@@ -8,10 +8,10 @@ import { copyFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { requireToolchains } from '../../scripts/setup/toolchains.ts';
-import { writeProject } from '../eslint-plugin/frontends/lint-package.ts';
 import { GO_PROGRAMS } from '../eslint-plugin/frontends/programs/go.ts';
 import { JAVA_PROGRAMS } from '../eslint-plugin/frontends/programs/java.ts';
 import { PYTHON_PROGRAMS } from '../eslint-plugin/frontends/programs/python.ts';
+import { projectForTest } from '../support/project.ts';
 import { ownRedis } from '../support/redis.ts';
 import { root, run } from './support.ts';
 
@@ -85,7 +85,7 @@ async function survivesLateRelease([command, ...args]: CommandLine, options: Opt
 
 describe.each(LANGUAGES)('$file', ({ file, driver, programs, build: [compiler, ...flags], start }) => {
   test.each(programs)('$name', async ({ source, hasNarrowRace = false }) => {
-    const folder = writeProject({
+    const { folder } = projectForTest({
       [`src/shop/${file}`]: source,
       'src/shop/go.mod': 'module shop\n\ngo 1.21\n',
     });

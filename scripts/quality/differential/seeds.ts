@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { readTxtar } from '../txtar.ts';
 
 /** The texts of a program, by file name. */
 export type Files = Readonly<Record<string, string>>;
@@ -25,14 +26,9 @@ export function readSeeds(): Seed[] {
       .map((file) => ({
         name: `${lifetime}/${basename(file, '.txtar')}`,
         lifetime,
-        files: splitFiles(readFileSync(join(folder, file), 'utf8')),
+        files: readTxtar(readFileSync(join(folder, file), 'utf8')).files,
       }));
   });
-}
-
-function splitFiles(archive: string): Files {
-  const sections = archive.matchAll(/^-- (.+) --\n((?:(?!-- ).*\n)*)/gm);
-  return Object.fromEntries([...sections].map(([, name = '', text = '']) => [name, text]));
 }
 
 /** The modules that create a client. They are never mutated, because that would only yield programs which do not start. */

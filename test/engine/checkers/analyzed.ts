@@ -1,9 +1,10 @@
 /** Programs under the engine, as they stand: `// ! defect` ends each line that gets a finding. */
 import { parseForESLint } from '@typescript-eslint/parser';
-import { describe, expect, test } from 'vitest';
+import { describe, test } from 'vitest';
 import { analyze, type Defect, type AnalysisResult } from '../../../eslint-plugin/engine/index.ts';
 import { NO_NAMES } from '../../../eslint-plugin/engine/models/index.ts';
 import type { Program } from '../../../eslint-plugin/engine/syntax.ts';
+import { expectMarkedFindings } from '../../support/cases.ts';
 import { linkParents } from '../parents.ts';
 
 /** What most examples begin with. */
@@ -25,14 +26,6 @@ export type Majors = Readonly<Record<string, number>>;
 export const judged = (code: string, majors: Majors = {}): AnalysisResult =>
   analyze(parse(code), { path: 'a.ts', resolve: () => null, names: NO_NAMES, majors });
 
-/** `7 throwsLocked`, in the order of the lines. */
-const markedIn = (code: string): string[] =>
-  code
-    .split('\n')
-    .flatMap((line, index) =>
-      (/\/\/ ! (.*)$/.exec(line)?.[1]?.split(' ') ?? []).map((defect) => `${String(index + 1)} ${defect}`),
-    );
-
 /**
  * One test for each program.
  * @param about the defects that are asked for; programs may have others
@@ -47,8 +40,8 @@ export function expectMarked(
     test.each(Object.entries(programs))('%s', (_, code) => {
       const found = judged(code, majors)
         .findings.filter(({ defect }) => about.includes(defect))
-        .map(({ defect, site }) => `${String(site.loc.start.line)} ${defect}`);
-      expect(found).toEqual(markedIn(code));
+        .map(({ defect, site }) => ({ line: site.loc.start.line, id: defect }));
+      expectMarkedFindings(code, found);
     });
   });
 }

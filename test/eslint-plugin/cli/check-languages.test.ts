@@ -82,7 +82,7 @@ test.each([
 );
 
 test('all languages are read, unless --languages leaves some out: then the output says so', async () => {
-  const cwd = folderWith({ 'OrderService.java': JAVA, 'orders.py': PYTHON });
+  const { folder: cwd } = projectForTest({ 'OrderService.java': JAVA, 'orders.py': PYTHON });
   const check = (...args: string[]) => lockproofHere(['check', ...args], { cwd, env: { CI: '' } });
   const usual = await check();
   expect(usual.stdout).toMatch(/^OrderService\.java:/m);

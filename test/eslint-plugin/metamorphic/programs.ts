@@ -1,6 +1,7 @@
 /** The JavaScript and TypeScript fixtures of the other tests, each as a project. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readTxtar } from '../../../scripts/quality/txtar.ts';
 import { isScript, type Files } from '../fixes/fix-project.ts';
 import { readCase } from '../fixes/golden/case-file.ts';
 
@@ -15,15 +16,15 @@ const FIXTURES = join(import.meta.dirname, '../fixtures');
 
 function readPrograms(name: string): Program[] {
   const text = readFileSync(join(FIXTURES, name), 'utf8');
+  if (name.startsWith('verdicts'))
+    return Object.entries(readTxtar(text).files).map(([title, code]) => ({
+      name: `${name}: ${title}`,
+      files: { 'main.ts': code },
+      // Only these names tell that a lone release is a lock's, and that a callback is a logger.
+      keepNames: ['lockKey', 'log'],
+    }));
   if (name.endsWith('.txtar')) return [{ name, ...readCase(text) }];
-  const main = name.endsWith('.ts') ? 'main.ts' : 'main.js';
-  if (!name.startsWith('verdicts')) return [{ name, files: { [main]: text }, keepNames: [] }];
-  return Array.from(text.matchAll(/^\/{4} (.*)\n((?:(?!\/{4} ).*\n)*)/gm), ([, title = '', code = '']) => ({
-    name: `${name}: ${title}`,
-    files: { [main]: code },
-    // Only these names tell that a lone release is a lock's, and that a callback is a logger.
-    keepNames: ['lockKey', 'log'],
-  }));
+  return [{ name, files: { [name.endsWith('.ts') ? 'main.ts' : 'main.js']: text }, keepNames: [] }];
 }
 
 export const listPrograms = (): Program[] =>

@@ -1,6 +1,7 @@
 /** Runs one program under every kind of lock. A `// ! messageId` comment marks each line that is reported. */
 import type { HostConfig } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
+import { expectMarkedFindings } from '../../support/cases.ts';
 import { setUp } from '../project/support.ts';
 
 const IMPORTS = `import { randomUUID } from 'node:crypto';
@@ -65,14 +66,11 @@ export function expectReports(rule: string, bodies: Readonly<Record<string, stri
     test.each(cases)('%s', async (_, code) => {
       const summary = await openProgram(code).summarize('main.ts');
       const findings = summary.findings.filter((finding) => finding.rule === `lockproof/${rule}`);
-      const marked = (IMPORTS + code).split('\n').flatMap((line, index) =>
-        line
-          .split('// ! ')
-          .slice(1)
-          .map((id) => `${index + 1} ${id}`),
-      );
       expect(summary.outcome.status).toBe('analysed');
-      expect(findings.map(({ line, messageId }) => `${line} ${messageId}`)).toEqual(marked);
+      expectMarkedFindings(
+        IMPORTS + code,
+        findings.map(({ line, messageId }) => ({ line, id: messageId })),
+      );
       expect(summary.locks).not.toEqual([]);
       for (const { race } of findings) expect(race?.steps.filter(({ isHarm }) => isHarm)).toHaveLength(1);
     });

@@ -2,12 +2,12 @@
 import { basename, join } from 'node:path';
 import { createProject, groupDefects, type Defect, type Lock } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { writeProject } from '../frontends/lint-package.ts';
+import { projectForTest } from '../../support/project.ts';
 
 async function analyze(
   files: Readonly<Record<string, string>>,
 ): Promise<{ locks: Lock[]; defects: Defect[] }> {
-  const root = writeProject({ '.git/HEAD': '', ...files });
+  const { folder: root } = projectForTest({ '.git/HEAD': '', ...files });
   const project = createProject({ root });
   const summaries = [];
   for (const name of Object.keys(files)) summaries.push(await project.summarize(join(root, name)));

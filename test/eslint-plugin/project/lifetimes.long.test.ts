@@ -2,19 +2,11 @@
  * Small projects of each lifetime, right ones beside their broken twins. A file starts with `expect:` and the lock's verdict or the
  * ids of its findings. The project's files follow, each after `-- NAME --`.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { readArchive } from '../../support/cases.ts';
 import { setUp } from './support.ts';
-
-function readProject(path: string): { expected: string; files: Record<string, string> } {
-  const [header = '', ...sections] = readFileSync(path, 'utf8').split(/^(?=-- \S+ --$)/m);
-  const files = sections.map((section) => /^-- (\S+) --\n(.*)$/s.exec(section)?.slice(1) ?? []);
-  return {
-    expected: header.replace('expect:', '').trim(),
-    files: Object.fromEntries(files.map(([name = '', text = '']) => [name, text])),
-  };
-}
 
 const listOnce = (words: readonly string[]): string => [...new Set(words)].join(', ');
 
@@ -22,7 +14,8 @@ describe.each(['section', 'hold', 'leadership'])('a %s', (lifetime) => {
   const folder = join(import.meta.dirname, 'fixtures', `${lifetime}s`);
 
   test.each(readdirSync(folder))('%s', async (name) => {
-    const { expected, files } = readProject(join(folder, name));
+    const { header, files } = readArchive(join(folder, name));
+    const expected = header.replace('expect:', '').trim();
     const { locks: listLocks, summarize } = setUp(files);
     const locks = await listLocks();
     const summaries = await Promise.all(Object.keys(files).map(summarize));
