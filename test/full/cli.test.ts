@@ -1,22 +1,21 @@
 /** The packed command in users' projects: every command that the READMEs show, and locks of other libraries. */
 import { execFile, type ExecException } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { projectForSuite } from '../support/project.ts';
 import { commands, installs } from './commands.ts';
 import { install, pack, packageNameOf, root, writeProject } from './support.ts';
 
 const ADDRESS = 'redis://127.0.0.1:6379';
 
-let folder: string;
+const { folder } = projectForSuite();
 let shop: string;
 let server: RedisServer;
 const tarballs: Record<string, string> = {};
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'lockproof-commands-'));
   tarballs.lockproof = await pack('runtime', folder);
   tarballs['eslint-plugin-lockproof'] = await pack('eslint-plugin', folder);
   tarballs['lockproof-language-server'] = await pack('extension/language-server', folder);
@@ -31,7 +30,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await server.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 interface Ended {

@@ -1,12 +1,13 @@
 /** The samples on the runtime's pages work, in both languages. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
+import { buildProject } from '../support/project.ts';
 import { inChinese, isChinese, readPages, root, shapeOf, type Page } from './pages/page.ts';
 import { typeErrors } from './pages/types.ts';
 
@@ -62,21 +63,18 @@ test.each(['runtime/README.md', 'runtime/README.zh-CN.md'])(
     const [example] = fileOf(file).blocks.filter(({ language }) => language === 'ts');
     const server = await startRedisServer();
     const redis = new Redis(server.url);
-    // Below the workspace, so that packages resolve as in a user's project.
-    mkdirSync(join(root, 'node_modules/.cache'), { recursive: true });
-    const folder = mkdtempSync(join(root, 'node_modules/.cache/pages-'));
+    using project = buildProject({}, { inRepository: true });
     try {
       const { outputText } = ts.transpileModule(example?.code ?? '', {
         compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.ESNext },
       });
-      const script = join(folder, 'example.mjs');
+      const script = project.at('example.mjs');
       writeFileSync(script, outputText.replace('new Redis()', `new Redis(${JSON.stringify(server.url)})`));
       const run = async (): Promise<string> => (await promisify(execFile)(process.execPath, [script])).stdout;
       expect([await run(), await run()]).toEqual(['items: 1\n', 'items: 2\n']);
       expect(await redis.keys('*')).toEqual(['cart:7']);
     } finally {
       redis.disconnect();
-      rmSync(folder, { recursive: true, force: true });
       await server.stop();
     }
   },

@@ -1,12 +1,13 @@
 /** The documented examples and the client contract of the previous release, read from git history, hold for today's runtime. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import * as lockproof from 'lockproof';
 import * as events from 'lockproof/events';
 import ts from 'typescript';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readMarkdown } from '../support/markdown.ts';
+import { projectForSuite } from '../support/project.ts';
 import { ownRedis } from '../support/redis.ts';
 import { listReleasedFiles, PREVIOUS_RELEASE, readReleasedFile } from '../support/released-runtime.ts';
 import { root, type Block } from './pages/page.ts';
@@ -89,12 +90,7 @@ function narrow(source: string): string {
   );
 }
 
-// Below the workspace, so that packages resolve.
-mkdirSync(join(root, 'artifacts'), { recursive: true });
-const folder = mkdtempSync(join(root, 'artifacts/released-'));
-afterAll(() => {
-  rmSync(folder, { recursive: true });
-});
+const { folder } = projectForSuite({}, { inRepository: true });
 
 describe('the client contract of the previous release', async () => {
   const file = join(folder, 'contract.ts');

@@ -1,11 +1,10 @@
 /** Released runtimes, built from this repository's history. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import type * as lockproof from 'lockproof';
+import { buildProject } from './project.ts';
 
 export type Runtime = Pick<typeof lockproof, 'createLocks'>;
 
@@ -31,15 +30,12 @@ export const listReleasedFiles = (commit: string, ...paths: string[]): string[] 
     .split('\n');
 
 export function loadReleasedRuntime(commit: string): Runtime {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-release-'));
-  try {
-    execFileSync('tar', ['-xf', '-', '-C', folder], {
-      input: readHistory('archive', commit, `${commit}:runtime/src`),
-    });
-    const outfile = join(folder, 'runtime.cjs');
-    buildSync({ entryPoints: [join(folder, 'index.ts')], outfile, bundle: true, platform: 'node' });
-    return createRequire(import.meta.url)(outfile) as Runtime;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using project = buildProject();
+  const { folder } = project;
+  execFileSync('tar', ['-xf', '-', '-C', folder], {
+    input: readHistory('archive', commit, `${commit}:runtime/src`),
+  });
+  const outfile = join(folder, 'runtime.cjs');
+  buildSync({ entryPoints: [join(folder, 'index.ts')], outfile, bundle: true, platform: 'node' });
+  return createRequire(import.meta.url)(outfile) as Runtime;
 }
