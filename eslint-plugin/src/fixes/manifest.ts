@@ -5,7 +5,6 @@ import { join, realPath } from '../workspace/files.ts';
 import { isObject, type JsonFile } from '../workspace/json.ts';
 import { manifestsAbove, RUNTIME } from '../workspace/manifests.ts';
 import { dependsOn } from '../workspace/packages.ts';
-import { matching } from '../workspace/text-facts.ts';
 import { isRuntimeOffered } from './runtime-offer.ts';
 
 export const supportsRuntime = (file: SourceFile): boolean => oldestNodeMajor(file) >= MIN_NODE_MAJOR;
@@ -78,27 +77,6 @@ function oldestNodeMajor({ path, project: { files } }: SourceFile): number {
     }),
   );
   return Math.min(...[...allowed, ...pinned].map(majorOfNode));
-}
-
-/** Every release from this major version on has `randomUUID` and the `node:` prefix. */
-const NODE_WITH_RANDOM_UUID = 16;
-const IS_OLD_LOCKFILE = matching(/"lockfileVersion":\s*1\b/);
-
-/** True if the package names an older Node.js, compiles against its types, or was installed by its npm, which writes lockfile version 1. */
-export function mayLackRandomUuid(file: SourceFile): boolean {
-  const { files } = file.project;
-  const isOld = ({ path, json }: JsonFile): boolean => {
-    // Only the packages that are asked for by name become inputs of the plan.
-    const types = [json.devDependencies, json.dependencies]
-      .map((ranges) => (isObject(ranges) ? ranges['@types/node'] : undefined))
-      .find((range) => typeof range === 'string');
-    const lockfile = join(path, '../package-lock.json');
-    return (
-      Number(/\d+/.exec(types ?? '')?.[0]) < NODE_WITH_RANDOM_UUID ||
-      (files.exists(lockfile) && file.project.passes(lockfile, IS_OLD_LOCKFILE))
-    );
-  };
-  return oldestNodeMajor(file) < NODE_WITH_RANDOM_UUID || manifestsAbove(file.path).some(isOld);
 }
 
 /** Cloudflare Workers have a global `crypto`, and `node:crypto` only behind a flag. */

@@ -20,10 +20,6 @@ const installing = (devDependencies: object, hasRuntime = true): Files => ({
   'package.json': manifest(hasRuntime, { devDependencies }),
 });
 const onNode = (node: string): Files => ({ 'package.json': manifest(false, { engines: { node } }) });
-const withOldTypes = (config: object): Files => ({
-  ...installing({ '@types/node': '^18' }),
-  'tsconfig.json': JSON.stringify(config),
-});
 const inNext = (name: string, code = ''): Files => ({
   ...installing({ next: '^15' }, false),
   'orders.ts': "export { ship } from './lock';",
@@ -37,10 +33,6 @@ async function fixLock(files: Files): Promise<string | undefined> {
 test.each<[string, Files]>([
   ['the runtime', {}],
   ['Node.js 20', onNode('>=20')],
-  ['a recent Jest', installing({ jest: '^29' })],
-  ['the types of the DOM', withOldTypes({ compilerOptions: { lib: ['DOM', 'ES2022'] } })],
-  ['recent types', { ...withOldTypes({ extends: './base' }), ...installing({ '@types/node': '^20.14.2' }) }],
-  ['the default libraries', withOldTypes({})],
   ['an edge route', inNext('route.ts', "export const runtime = 'edge';")],
   ['an edge function', inNext('api.ts', "export const config = {\n  runtime: 'edge',\n};")],
   ['middleware', inNext('middleware.ts')],
@@ -53,10 +45,6 @@ test.each<[string, Files]>([
 test.each<[string, Files]>([
   ['Node.js 18', onNode('>=18')],
   ['no known version of Node.js', inNext('route.ts')],
-  ['an old Jest', installing({ jest: '^27' })],
-  ['an old jsdom', installing({ jest: '^29', 'jest-environment-jsdom': '^29' })],
-  ['old types', withOldTypes({ compilerOptions: { lib: ['ES2022'] } })],
-  ['old types and inherited libraries', withOldTypes({ extends: '@tsconfig/node18' })],
   ['a stub of the global', { 'setup.test.ts': "vi.stubGlobal('crypto', { subtle: {} });" }],
   ['an assigned global', { 'setup.test.ts': '(globalThis as any).crypto = { subtle: {} };' }],
 ])('a project with %s gets the module', async (_, files) => {

@@ -20,7 +20,7 @@ import { isDropped } from '../../semantic/flow/reply-uses.ts';
 import { findFile, importsReach, locate } from '../../semantic/sources.ts';
 import type { Node } from '../../support/types.ts';
 import { dependsOn, installedMajor } from '../../workspace/packages.ts';
-import { isRuntimeInProduction, mayLackRandomUuid, supportsRuntime, targetsEdge } from '../manifest.ts';
+import { isRuntimeInProduction, supportsRuntime } from '../manifest.ts';
 import type { FixRequest } from '../request.ts';
 
 interface Reported extends Pick<FixRequest, 'cause' | 'finding' | 'node'> {
@@ -99,7 +99,6 @@ export const FOREIGN_STYLE: CodeStyle = {
   hasPromises: true,
   hasScripts: true,
   hasRuntime: false,
-  random: 'randomUUID',
   isCommonJs: false,
 };
 
@@ -121,7 +120,6 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
   const possible = traced ? [traced] : ([fitting, installed].find(({ length }) => length > 0) ?? [spelled]);
   const isAlike = possible.every((one) => one === 'ioredis' || !hasPromises(one));
   const receiver = site && file.facts().commandOf.get(site)?.receiver;
-  const isEdge = !hasScripts || targetsEdge(path);
   return {
     library: possible.length === 1 || isAlike ? (possible[0] ?? null) : null,
     isClient:
@@ -131,7 +129,6 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
     hasScripts,
     hasRuntime:
       hasScripts && possible.every(hasPromises) && isRuntimeInProduction(path) && supportsRuntime(file),
-    random: isEdge ? 'globalUuid' : mayLackRandomUuid(file) ? 'randomBytes' : 'randomUUID',
     isCommonJs:
       !/\.[cm]?tsx?$/.test(path) && !sourceCode.ast.body.some(({ type }) => /^(?:Import|Export)/.test(type)),
   };

@@ -8,7 +8,6 @@ import { isScript } from '../../workspace/languages.ts';
 import { nameAt } from '../javascript/import/index.ts';
 import { syntaxOf } from '../javascript/import/syntax.ts';
 import { Names } from '../javascript/text/names.ts';
-import { mayLackRandomUuid } from '../manifest.ts';
 import { applyEdits, normalizeEdits } from '../plan/apply.ts';
 import { GLOBALS } from '../plan/verify.ts';
 import { giveUp, type Change, type Places, type Step, type Subject } from './step.ts';
@@ -84,9 +83,7 @@ export class StepWriter {
     const names = new Names();
     const call = names.randomToken(at);
     if (names.finish().edits.length === 0) return call;
-    return mayLackRandomUuid(fileOf(at))
-      ? `${this.import(at, 'randomBytes', 'crypto')}(16).toString('hex')`
-      : `${this.import(at, 'randomUUID', 'node:crypto')}()`;
+    return `${this.import(at, 'randomUUID', 'node:crypto')}()`;
   }
 
   add(step: Step & { readonly change?: Change }): void {

@@ -160,7 +160,6 @@ export interface CodeStyle {
   /** False on a platform without EVAL. */
   readonly hasScripts: boolean;
   readonly hasRuntime: boolean;
-  readonly random: 'globalUuid' | 'randomBytes' | 'randomUUID';
   readonly isCommonJs: boolean;
 }
 

@@ -5,17 +5,17 @@ import { isInInstanceMethod } from '../../../project/description/sites/own-objec
 import { classOf } from '../../../semantic/syntax/ast.ts';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
 import { listScriptConstants, shapeOfScript } from '../../../semantic/redis/script-constants.ts';
-import { fileOf, nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { fileOf, nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.ts';
 import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
 import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.ts';
 import { once } from '../../../support/once.ts';
 import type { Node } from '../../../support/types.ts';
-import { mayImportRuntime, mayLackRandomUuid } from '../../manifest.ts';
+import { mayImportRuntime } from '../../manifest.ts';
 import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.ts';
 import { specifierOf } from '../import/syntax.ts';
 import { insertParagraph } from './comments.ts';
-import { lines, stringLiteral } from './edits.ts';
+import { lines } from './edits.ts';
 import { prefersGlobalCrypto } from './global-crypto.ts';
 import { getOrInsert, groupBy } from '../../../support/groups.ts';
 
@@ -88,13 +88,8 @@ export class Names {
   randomToken(at: Node): string {
     const source = sourceOf(at);
     const known = findUuidFunction(at);
-    const isOld = mayLackRandomUuid(fileOf(at));
-    // The name of a whole module does not show that its version has the function.
-    const isCalled = (node: Node): boolean => node.type === 'CallExpression' && textOf(node.callee) === known;
-    if (known && (!isOld || nodesIn(source.ast).some(isCalled))) return `${known}()`;
-    if (hasGlobalCrypto(at)) return 'crypto.randomUUID()';
-    if (isOld) return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${stringLiteral(at, 'hex')})`;
-    if (qualifiesCrypto(at)) return 'crypto.randomUUID()';
+    if (known) return `${known}()`;
+    if (hasGlobalCrypto(at) || qualifiesCrypto(at)) return 'crypto.randomUUID()';
     const omitsPrefix = source.ast.body.some((statement) => specifierOf(statement)?.value === 'crypto');
     return `${this.import(at, 'randomUUID', omitsPrefix ? 'crypto' : 'node:crypto')}()`;
   }
