@@ -24,19 +24,21 @@ const OWNERSHIP_RULES = ['no-blind-release', 'no-get-then-del', 'no-blind-renew'
 const LOSS_MESSAGES = new Set(['droppedRenewal', 'swallowedLoss', 'uncheckedRelease']);
 
 /** One `finally` covers every exit that skips a release. */
-export const isLeak = ({ messageId }: Finding): boolean =>
+export const isLeak = ({ messageId }: Pick<Finding, 'messageId'>): boolean =>
   ['leavesLocked', 'throwsLocked'].includes(messageId);
 
-const rankOf = ({ rule }: Finding): number => OWNERSHIP_RULES.indexOf(rule);
+export type FindingKind = Pick<Finding, 'messageId' | 'rule'>;
+
+const rankOf = ({ rule }: FindingKind): number => OWNERSHIP_RULES.indexOf(rule);
 const isAboutToken = (finding: Finding): boolean => rankOf(finding) === OWNERSHIP_RULES.length - 1;
 const isBesideHandler = ({ messageId, origin, path }: Finding): boolean =>
   messageId === 'uncheckedAcquire' && origin?.path === path;
 const idOf = (finding: Finding): string => `${idOfLocation(finding)} ${finding.messageId}`;
 
-export const isAboutOwnership = (finding: Finding): boolean => rankOf(finding) >= 0;
+export const isAboutOwnership = (finding: FindingKind): boolean => rankOf(finding) >= 0;
 
 /** True if the two findings are of the same fault, or of faults that one rewrite of a lock settles together. */
-export const isSameKind = (a: Finding, b: Finding): boolean =>
+export const isSameKind = (a: FindingKind, b: FindingKind): boolean =>
   a.messageId === b.messageId || (isAboutOwnership(a) && isAboutOwnership(b));
 
 /** Names the faults that one change settles together. Null for a fault that stands alone. */

@@ -7,7 +7,7 @@ import type { Span } from '../support/types.ts';
 import { isLeak } from './defects.ts';
 
 /** A fix may uncover another finding. The bound ends two fixes that undo each other. */
-const MAX_FIXES_PER_FINDING = 4;
+export const MAX_FIXES_PER_FINDING = 4;
 
 export interface FileToFix {
   readonly path: string;
@@ -107,16 +107,18 @@ export async function* moveOtherRequests(
 const movesCaller = ({ finding, fix }: AppliedRewrite): boolean =>
   fix.id === 'passToken' && !finding.cause && fix.files.some(({ path }) => path !== finding.path);
 
-const isCheck = ({ messageId }: Finding): boolean =>
+type Ordered = Pick<Finding, 'lockId' | 'messageId'>;
+
+const isCheck = ({ messageId }: Ordered): boolean =>
   messageId === 'compareInClient' || messageId === 'compareThenRenew';
 
 /**
  * The fix of a client-side check may pass on the value that it read, which rules out a new token. A new TTL may end the finding of a
  * leak, which would then not get its `finally`. So these two go last.
  */
-function inFixOrder(findings: readonly Finding[]): Finding[] {
+export function inFixOrder<Item extends Ordered>(findings: readonly Item[]): Item[] {
   const leaking = new Set(findings.filter(isLeak).map(({ lockId }) => lockId));
-  const goesLast = (finding: Finding): boolean =>
+  const goesLast = (finding: Item): boolean =>
     isCheck(finding) || (finding.messageId === 'missingExpiry' && leaking.has(finding.lockId));
   return findings.toSorted((a, b) => Number(goesLast(a)) - Number(goesLast(b)));
 }

@@ -1,6 +1,6 @@
 /** Plans the fixes of a finding that a host names. These functions run inside a request of the session. */
 import { declineUnplanned, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.ts';
-import { findTokenFinding, listLockRequests } from '../fixes/plan/lock-requests.ts';
+import { findRacingRequest, findTokenFinding } from '../fixes/plan/lock-requests.ts';
 import { REASONS } from '../fixes/reasons.ts';
 import type { Declined, Fix } from '../fixes/result.ts';
 import type { Finding } from '../project/records/index.ts';
@@ -99,9 +99,7 @@ export function planToApply(session: Session, finding: FindingId, options: Apply
 /** The fix for the request that acquires at this place. Null if it has no race that is reported, or no fix within the host's files. */
 export function planRequest(session: Session, acquire: Span, options: EditOptions): AppliedRewrite | null {
   const file = session.model.open(acquire.path);
-  const request = (file ? listLockRequests(file) : []).find(
-    ({ call, races }) => races && overlaps(acquire, spanOf(call)),
-  );
+  const request = file && findRacingRequest(file, acquire);
   const found = request && findTokenFinding(request);
   if (!found) return null;
   const finding = summarizeFile(session.requestFor(found.file.path)).findings.find(

@@ -8,7 +8,7 @@ import type { FileChange, Fix, Rewrite } from '../fixes/result.ts';
 import type { Finding } from '../project/records/index.ts';
 import { overlaps } from '../support/spans.ts';
 import type { Span } from '../support/types.ts';
-import { isSameKind } from './defects.ts';
+import { isSameKind, type FindingKind } from './defects.ts';
 import {
   applyFixes,
   type AppliedRewrite,
@@ -93,15 +93,17 @@ function followChange(places: Span[], { path, edits }: FileChange): Span[] {
   ].map((range) => ({ path, range }));
 }
 
+export type PlacedFinding = FindingKind & Span & { readonly cause?: Pick<Span, 'path'> | null | undefined };
+
 /** A helper's finding is still the same when it passes to the callers that a fix could not move. */
-function omitKnown(
-  findings: readonly Finding[],
-  known: readonly Finding[],
-  steps: readonly AppliedRewrite[],
-): Finding[] {
+export function omitKnown<Item extends PlacedFinding>(
+  findings: readonly Item[],
+  known: readonly PlacedFinding[],
+  steps: readonly Pick<AppliedRewrite, 'fix'>[],
+): Item[] {
   const changes = steps.flatMap(({ fix }) => fix.files);
   const follow = (old: Span): Span[] => changes.reduce(followChange, [old]);
-  const isSame = (finding: Finding, old: Finding): boolean =>
+  const isSame = (finding: Item, old: PlacedFinding): boolean =>
     (old.rule === finding.rule || isSameKind(old, finding)) &&
     (finding.cause?.path === old.path || follow(old).some((place) => overlaps(place, finding)));
   return findings.filter((finding) => !known.some((old) => isSame(finding, old)));

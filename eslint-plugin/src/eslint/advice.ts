@@ -1,8 +1,9 @@
 /** The last sentence of a message whose finding `eslint --fix` leaves: the command that fixes it, or the repair by hand. */
+import { CHANGES } from '../fixes/changes.ts';
 import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.ts';
 import type { Fix } from '../fixes/result.ts';
 import { INSTALL_FOLDER } from '../install-folder.ts';
-import { fill, inLanguage, type Text, type TextData } from '../support/text.ts';
+import { fill, inLanguage, type Phrase, type Text, type TextData } from '../support/text.ts';
 
 /** Plug'n'Play has no `node_modules/.bin` for npx to look in, and npx refuses a project whose `devEngines` names pnpm. */
 function findRunner(): string {
@@ -20,6 +21,7 @@ const BY_HAND: Text = {
 const DECISION: Text = { en: '; {{reason}}', zh: '；{{reason}}' };
 const RUN: Text = { en: 'Run `{{command}}`', zh: '请运行 `{{command}}`' };
 const REVIEW: Text = { en: '{{run}} and review it. {{doubt}}', zh: '{{run}} 并加以确认：{{doubt}}' };
+const SPANS_FILES: Text = { en: 'The fix spans files. {{run}}', zh: '修复涉及多个文件。{{run}}' };
 const ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
 
 const FIX = `${PROGRAM} check --fix`;
@@ -51,11 +53,29 @@ export function withRepair(advice: Text, report: Parameters<typeof summarizeRepa
   return inBoth((language) => advice[language].replace(REPAIR, () => repair?.[language] ?? ''));
 }
 
+const adviseCommand = (command: Phrase, spansFiles: boolean): Text =>
+  spansFiles ? asEnding(SPANS_FILES, { run: command }) : asEnding(command, command.data ?? {});
+
+const adviseToFix = (spansFiles: boolean): Text =>
+  adviseCommand({ ...RUN, data: { command: FIX } }, spansFiles);
+
+function adviseToReview(doubt: Text, spansFiles: boolean): Text {
+  const run = { ...RUN, data: { command: `${FIX} --unsafe-fixes` } };
+  return adviseCommand({ ...REVIEW, data: { run, doubt } }, spansFiles);
+}
+
 /** @param fix what `lockproof check` would do about the finding */
-export function adviseOn(fix: Fix): Text {
+export function adviseOn(fix: Fix, spansFiles: boolean): Text {
   if (fix.kind === 'declined')
     return adviseByHand(leavesDecision(fix.reason) ? omitRemedy(fix.message) : undefined);
   const [doubt] = fix.changes;
-  if (!doubt) return asEnding(RUN, { command: FIX });
-  return asEnding(REVIEW, { run: { ...RUN, data: { command: `${FIX} --unsafe-fixes` } }, doubt });
+  return doubt ? adviseToReview(doubt, spansFiles) : adviseToFix(spansFiles);
 }
+
+/** Why ESLint leaves a lock that may have a safe fix. */
+export type Refusal = 'addsFinding' | 'spansFiles' | 'unfinished';
+
+export const adviseOnRefusal = (refusal: Refusal): Text =>
+  refusal === 'addsFinding'
+    ? adviseToReview(CHANGES.addsFinding, false)
+    : adviseToFix(refusal === 'spansFiles');

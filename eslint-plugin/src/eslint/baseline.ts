@@ -18,8 +18,8 @@ import type { Phrase, Texts } from '../support/text.ts';
 import type { ProjectConfig } from '../workspace/config.ts';
 import { attemptOr } from '../workspace/errors.ts';
 import { PROGRAM } from './advice.ts';
-import { quotePlace } from './bulk-suppressions.ts';
-import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.ts';
+import { examineFile, quotePlace, type ExaminedFinding } from './dependent-locks.ts';
+import type { EnabledRules } from './findings.ts';
 
 /** Every rule has these messages under ESLint. */
 export const RECORDED_HELPER: Texts<'baselineConflict' | 'callsRecordedHelper'> = {

@@ -2,29 +2,19 @@
  * Reports, in the linted file, the findings that it causes in other files. `eslint --cache` and lint-staged lint only what has
  * changed, so they would miss a lock that an edit to its token module, script or helper has broken.
  */
+import { relative, sep } from 'node:path';
 import { nameLock } from '../api/summarize.ts';
-import { directivesIn } from '../frontends/parse/observed.ts';
 import type { FileLock } from '../locks/index.ts';
 import { listCauses, type Cause } from '../project/verdict/causes.ts';
 import { listLockImporters } from '../project/helpers/lock-importers.ts';
 import type { Model } from '../project/interfaces.ts';
 import type { Finding, Location } from '../project/records/index.ts';
-import {
-  hasExcludedCause,
-  locateCause,
-  meetsConfidence,
-  runRule,
-  type Message,
-  type RuleDefinition,
-  type RuleOptions,
-} from '../rules/define-rule.ts';
-import { readDirectives } from '../rules/directives.ts';
-import { resolveRule } from '../rules/levels.ts';
+import { locateCause, type Message } from '../rules/define-rule.ts';
 import { findFile } from '../semantic/sources.ts';
 import { distinct } from '../support/groups.ts';
-import type { Text, Texts } from '../support/text.ts';
+import type { LineOfFile, Text, Texts } from '../support/text.ts';
 import { attemptOr } from '../workspace/errors.ts';
-import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.ts';
+import { listReports, type EnabledRules } from './findings.ts';
 
 /** Every rule has this message under ESLint. */
 export const BREAKS_LOCK: Text = {
@@ -71,8 +61,9 @@ const PARTS: Texts<Cause['part']> = {
   },
 };
 
-/** The rules that run on the linted file, with ESLint's options. ESLint does not tell those of other files. */
-export type EnabledRules = ReadonlyMap<RuleDefinition, RuleOptions>;
+/** A place for a message, with its path as ESLint writes it. */
+export const quotePlace = (root: string, { path, line }: LineOfFile): string =>
+  `\`${relative(root, path).replaceAll(sep, '/')}:${line}\``;
 
 export interface ExaminedFinding extends Location, Pick<Finding, 'keyPattern' | 'messageId' | 'within'> {
   /** Without its prefix. */
@@ -94,22 +85,11 @@ interface Examined {
 export function examineFile(model: Model, path: string, rules: EnabledRules): Examined {
   const variant = JSON.stringify(Array.from(rules, ([{ name }, options]) => [name, options]));
   return model.deriveMovable(`examined ${variant}`, path, () => {
-    const config = model.workspace.configOf(path);
-    const file = config.excludes(path) ? null : model.open(path);
+    const file = model.workspace.configOf(path).excludes(path) ? null : model.open(path);
     if (!file) return { isClean: false, findings: [], helpers: [] };
-    const { text, comments } = directivesIn(file.sourceCode);
-    const directives = readDirectives(text, comments);
-    const reports = [...rules].flatMap(([rule, given]) => {
-      const options = { ...given, ...resolveRule(rule, [config.rules]).options };
-      return runRule(rule, file, options).flatMap((report) =>
-        meetsConfidence(report, file) && !hasExcludedCause(model, report) ? { rule, report } : [],
-      );
-    });
+    const reports = listReports(model, file, rules);
     const findings = reports
-      .filter(({ rule }) =>
-        [config, directives].every((each) => resolveRule(rule, [each.rules]).severity !== 'off'),
-      )
-      .filter(({ rule, report }) => directives.findDisabledRule(rule.name, report) === undefined)
+      .filter(({ isDisabled }) => !isDisabled)
       .map(({ rule, report }) => ({
         rule: rule.name,
         ...file.lines.locate(path, report.range),
@@ -136,23 +116,14 @@ export function listBrokenLocks(
   model: Model,
   path: string,
   rules: EnabledRules,
-  suppressions: Suppressions,
   isInBaseline: (finding: ExaminedFinding) => boolean,
 ): (Message & { rule: string })[] {
   const { root } = model.workspace;
-  const countOwn = (rule: string): number =>
-    examineFile(model, path, rules).findings.filter((each) => each.rule === rule).length;
   const messages = listLockImporters(model, path).flatMap((importer) => {
     model.trim();
-    const findings = findingsIn(model, importer, rules);
-    // ESLint fails on a suppression that nothing uses, so a report that has its own stays.
-    const isSuppressed = (rule: string): boolean =>
-      !isRecording(rule) &&
-      (suppressions(rule).get(importer) ?? 0) >= findings.filter((each) => each.rule === rule).length &&
-      (suppressions(rule).get(path) ?? 0) <= countOwn(rule);
-    return findings.flatMap((finding) => {
+    return findingsIn(model, importer, rules).flatMap((finding) => {
       const cause = finding.causes.find((each) => each.path === path);
-      if (!cause || isSuppressed(finding.rule) || isInBaseline(finding)) return [];
+      if (!cause || isInBaseline(finding)) return [];
       const data = { place: quotePlace(root, finding), part: PARTS[cause.part] };
       return { rule: finding.rule, range: cause.range, messageId: 'breaksLock', data };
     });

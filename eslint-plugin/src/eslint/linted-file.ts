@@ -1,9 +1,8 @@
 /** ESLint's view of the project model: the linted text is an open buffer, and all linted files share their analyses. */
-import { extname, isAbsolute } from 'node:path';
+import { isAbsolute } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
 import type { Rule } from 'eslint';
 import { mayUseRecordedHelper } from '../api/baseline/configured.ts';
-import type { FixRequest } from '../fixes/index.ts';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.ts';
 import { lazy, once } from '../support/once.ts';
 import type { OpenFile } from '../project/interfaces.ts';
@@ -23,7 +22,6 @@ import { readSettings, type LockproofSettings } from '../workspace/settings.ts';
 import type { Calls, SourceCode } from '../support/types.ts';
 import { buildConfigSchema } from '../rules/config-schema.ts';
 import { Batch } from './batch.ts';
-import { isNamed, writesFixes } from './command-line.ts';
 import { IS_CI } from './ci-preset.ts';
 import { connectToCache, isRelevantText } from './stored-reports.ts';
 import { isComponent } from '../frontends/parse/components.ts';
@@ -43,7 +41,6 @@ export interface LintedFile {
   readonly suppliesLocks?: boolean;
   /** Collects the calls of the linter's tree, if that is analysed. The first rule takes the listeners. */
   listeners: Rule.RuleListener;
-  hasFailed: boolean;
 }
 
 interface Session {
@@ -82,17 +79,6 @@ export function openLintedFile(context: Rule.RuleContext): LintedFile | null {
 /** The rules that ESLint runs on a linted file, by name. */
 export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => new Map());
 
-const reached = new Set<string>();
-
-/** When `eslint --fix` will fix another file. Any other host is taken to come to it in a later run. */
-export const whenFixed: NonNullable<FixRequest['whenFixed']> = (path) => {
-  // ESLint finds its files by their extensions, and so misses a script such as `bin/backup`.
-  if (!extname(path)) return 'never';
-  const isInRun = writesFixes() ? isNamed(path) : null;
-  if (isInRun === false) return 'never';
-  return isInRun && !reached.has(path) ? 'inThisRun' : 'inNextRun';
-};
-
 const NO_SETTINGS = {};
 
 const settingsByConfig = once(({ preset, settings }: ProjectConfig) =>
@@ -110,11 +96,10 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const { workspace } = session;
   workspace.poll(session.batch.add(filename));
   const path = workspace.pathOf(filename);
-  if (writesFixes()) reached.add(path);
   const config = workspace.configOf(path);
   if (config.excludes(path) || workspace.configOf(filename).excludes(filename)) return null;
   const settings = mergeSettings(config, context.settings.lockproof);
-  const bare = { path, config, settings, open: null, listeners: {}, hasFailed: false };
+  const bare = { path, config, settings, open: null, listeners: {} };
   if ('isLua' in sourceCode) return bare;
   // Other languages, such as JSON and CSS, have no scopes.
   if (!sourceCode.scopeManager || (!settings.tests && workspace.isTest(path, sourceCode.text))) return null;
@@ -169,11 +154,10 @@ const LOCK_SUPPLY =
 const maySupplyLocks = (path: string, { settings, sourceCode: { text } }: Rule.RuleContext): boolean =>
   settings[IS_CI] === true || (LOCK_SUPPLY.test(text) && Object.keys(majorsFor(path)).length > 0);
 
-/** A fixed text that ESLint has yet to write stays, so that the callers of a helper can follow it in the same run. */
+/** Only the linted file has a text of its own. All others are read from disk, so that the order of the files changes no result. */
 function setBuffer(current: Session, path: string, text: string): void {
   const { store } = current.workspace;
-  if (current.buffer !== undefined && current.buffer !== path && !writesFixes())
-    store.setText(current.buffer, null);
+  if (current.buffer !== undefined && current.buffer !== path) store.setText(current.buffer, null);
   store.setText((current.buffer = path), text);
 }
 

@@ -1,84 +1,40 @@
-/** Runs a rule on the linted file, and passes its reports to ESLint. */
+/** Runs the rules on the linted file, and passes their reports to ESLint. */
 import { basename } from 'node:path';
 import type { Rule } from 'eslint';
 import type { Model, OpenFile } from '../project/interfaces.ts';
 import { OUTCOMES } from '../project/records/texts.ts';
-import {
-  hasExcludedCause,
-  locateCause,
-  meetsConfidence,
-  runLuaRule,
-  runRule,
-  type Message,
-  type Report,
-  type RuleDefinition,
-  type RuleOptions,
-} from '../rules/define-rule.ts';
-import { RULE_DEFINITIONS } from '../rules/index.ts';
+import { runLuaRule, type Message, type RuleDefinition, type RuleOptions } from '../rules/define-rule.ts';
+import { readDirectives, type Comment } from '../rules/directives.ts';
 import { resolveRule } from '../rules/levels.ts';
-import { once } from '../support/once.ts';
-import { fill, inLanguage, type Text, type Texts } from '../support/text.ts';
-import { attempt, recoverFrom } from '../workspace/errors.ts';
-import { adviseByHand, withRepair } from './advice.ts';
-import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.ts';
-import { isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.ts';
-import { onlyReports, writesFixes } from './command-line.ts';
-import { BREAKS_LOCK, examineFile, listBrokenLocks, type EnabledRules } from './dependent-locks.ts';
-import { discardEslintCacheIfFixed } from './eslint-cache.ts';
-import { allDirectivesOf, deferToFormerRule, directivesOf } from './former-rules.ts';
-import {
-  dropTreesWhenIdle,
-  whenFixed,
-  openLintedFile,
-  runningRulesOf,
-  type LintedFile,
-} from './linted-file.ts';
-import { offerFix } from './offer.ts';
-import { setRunningRules } from './running-rules.ts';
-import { isLeftToOtherStep } from './steps.ts';
-import { recallReports } from './stored-reports.ts';
-import { SUPPRESSED_HELPER, SuppressedHelpers } from './suppressed-helpers.ts';
-import { judgeFile } from './verdicts.ts';
 import { QueryBudgetError } from '../semantic/budget.ts';
-
-/** Ends each message: what to do if `--fix` leaves the finding, or nothing. */
-export const ADVICE = '{{byHand}}';
-
-/** Every rule has these messages under ESLint. */
-export const SHARED_MESSAGES: Texts<string> = {
-  breaksLock: BREAKS_LOCK,
-  ...SUPPRESSED_HELPER,
-  ...RECORDED_HELPER,
-};
+import { lazy, once } from '../support/once.ts';
+import { fill } from '../support/text.ts';
+import { attempt, recoverFrom } from '../workspace/errors.ts';
+import { adviseByHand, adviseOnRefusal, withRepair } from './advice.ts';
+import { Baseline, omitAcceptedInScript } from './baseline.ts';
+import { examineFile, listBrokenLocks } from './dependent-locks.ts';
+import { describeReport, type LintReport } from './descriptors.ts';
+import { listReports, toFinding, type EnabledRules, type RuleReport } from './findings.ts';
+import { dropTreesWhenIdle, openLintedFile, runningRulesOf, type LintedFile } from './linted-file.ts';
+import { createOffers, type Offer } from './offer.ts';
+import { setRunningRules } from './running-rules.ts';
+import { recallReports } from './stored-reports.ts';
+import { judgeFile } from './verdicts.ts';
+import { completeFixes, type LintedText, type PlannedFinding } from './whole-fix.ts';
 
 /** Shared by all rules, so that the JIT optimizes it after a few files. */
 export function createListeners(rule: RuleDefinition, context: Rule.RuleContext): Rule.RuleListener {
   const linted = openLintedFile(context);
   if (!linted) return {};
   runningRulesOf(linted).set(rule.name, context);
-  const { model, listeners, config, settings } = linted;
-  const { severity, options } = resolveRule(rule, [config.rules]);
-  if (severity === 'off') return {};
-  const enabled = enabledRulesOf(linted);
-  const given = (context.options[0] as RuleOptions | undefined) ?? {};
-  enabled.set(rule, given);
-  const position = enabled.size;
+  const { model, listeners, config } = linted;
+  if (resolveRule(rule, [config.rules]).severity === 'off') return {};
+  const rules = enabledRulesOf(linted);
+  rules.set(rule, (context.options[0] as RuleOptions | undefined) ?? {});
+  const position = rules.size;
+  // One fix settles the findings of several rules, so the last rule reports for all of them.
   const check = (): void => {
-    if (linted.hasFailed) return;
-    if (model && position === 1) setRunningRules(model, runningRulesOf(linted));
-    const error = attempt(() => {
-      reportAll(context, checkFile({ rule, context, linted }, { ...given, ...options }));
-      if (position === enabled.size) reportAcrossFiles(linted);
-    });
-    dropTreesWhenIdle();
-    if (!(error instanceof Error)) return;
-    linted.hasFailed = true;
-    const isOverBudget = error instanceof QueryBudgetError;
-    if (model && !isOverBudget) model.hasFailed = true;
-    const message = isOverBudget
-      ? fill(OUTCOMES.searchTooLarge[settings.language], { detail: basename(error.at?.path ?? linted.path) })
-      : fill(OUTCOMES.internal[settings.language], { detail: error.message });
-    context.report({ loc: { line: 1, column: 0 }, message });
+    if (position === rules.size) checkFile(linted, rules, context);
   };
   linted.listeners = {};
   return model ? { ...listeners, 'Program:exit': check } : { Chunk: check };
@@ -86,120 +42,131 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
 
 const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
 
-const baselineOf = once((model: Model) => once((rules: EnabledRules) => new Baseline(model, rules)));
-
-function reportAll(context: Rule.RuleContext, descriptors: readonly object[]): void {
-  if (descriptors.some((descriptor) => 'fix' in descriptor))
-    discardEslintCacheIfFixed(context.physicalFilename);
-  for (const descriptor of descriptors) context.report(descriptor as Rule.ReportDescriptor);
-}
-
-/** One rule on the linted file. */
-interface RuleRun {
-  readonly rule: RuleDefinition;
-  readonly context: Rule.RuleContext;
+/** The linted file with the rules that run on it. */
+interface Lint {
   readonly linted: LintedFile;
+  readonly rules: EnabledRules;
+  readonly text: string;
+  /** False if a `lockproof-disable` comment hides the report. ESLint applies its own comments. */
+  readonly isEnabled: (report: LintReport) => boolean;
 }
 
-function checkFile(run: RuleRun, options: RuleOptions): readonly object[] {
-  const { rule, context, linted } = run;
-  const { model, open } = linted;
-  if (!model) return checkLua(run);
-  if (!open) return [];
-  if (rule.checkVerdicts) return describeEnabled(run, rule.checkVerdicts(judgeFile(model, linted.path)));
-  const file = examineFile(model, linted.path, enabledRulesOf(linted)).isClean ? null : open();
-  if (!file) return [];
-  const compute = (): object[] => checkCode(run, model, file, options);
-  // A former rule's report, which keeps its disable comment in use, is not among the descriptors.
-  if (/eslint-disable[^]*lockproof\//.test(context.sourceCode.text)) return compute();
-  const running = RULE_DEFINITIONS.map(({ name }) => Number(runningRulesOf(linted).has(name))).join('');
-  const suppressions = [stampOfSuppressions(file.root), isRecording(rule.name), onlyReports()];
-  const accepted = baselineOf(model)(enabledRulesOf(linted)).listAccepted(file.path, rule.name);
-  // Whether a fix in steps starts depends on the files that the run will come to.
-  const variant = [context.id, options, running, ...suppressions, accepted, writesFixes() && process.argv];
-  return recallReports(model, file.path, variant, compute);
+function checkFile(linted: LintedFile, rules: EnabledRules, context: Rule.RuleContext): void {
+  const { model, path, settings } = linted;
+  const { text, ast } = context.sourceCode;
+  const directives = lazy(() => readDirectives(text, ast.comments as Comment[], true));
+  const isEnabled = ({ rule, range }: LintReport): boolean => !directives().isDisabled(rule, range);
+  const lint = { linted, rules, text, isEnabled };
+  const contexts = runningRulesOf(linted);
+  if (model) setRunningRules(model, contexts);
+  const error = attempt(() => {
+    for (const report of model ? checkCode(lint, model) : checkLua(lint))
+      contexts.get(report.rule)?.report(describeReport(report, context.sourceCode, settings.language));
+  });
+  dropTreesWhenIdle();
+  if (!(error instanceof Error)) return;
+  const isOverBudget = error instanceof QueryBudgetError;
+  if (model && !isOverBudget) model.hasFailed = true;
+  const message = isOverBudget
+    ? fill(OUTCOMES.searchTooLarge[settings.language], { detail: basename(error.at?.path ?? path) })
+    : fill(OUTCOMES.internal[settings.language], { detail: error.message });
+  const [first] = rules.keys();
+  contexts.get(first?.name ?? '')?.report({ loc: { line: 1, column: 0 }, message });
 }
 
-/** Runs once, after the last rule, and reports for all of them. */
-function reportAcrossFiles(linted: LintedFile): void {
-  const { path, model, open, suppliesLocks } = linted;
-  if (!model) return;
-  const rules = enabledRulesOf(linted);
-  const suppressions = readSuppressions(model.workspace.root);
-  const baseline = baselineOf(model)(rules);
-  const listCalls = ({ name }: RuleDefinition): Message[] => [
-    ...(open ? new SuppressedHelpers(model, rules, name, suppressions).listReports(path) : []),
-    ...baseline.listNewCalls(path, name),
-  ];
-  // These need the linted file's analysis, which the search for broken locks may drop.
-  const calls = new Map(Array.from(rules.keys(), (rule) => [rule, listCalls(rule)]));
-  const broken = suppliesLocks ? listBrokenLocks(model, path, rules, suppressions, baseline.accepts) : [];
-  for (const [rule, own] of calls) {
-    const context = runningRulesOf(linted).get(rule.name);
-    const messages = [...own, ...broken.filter((one) => one.rule === rule.name)];
-    if (context) reportAll(context, describeEnabled({ rule, context, linted }, messages));
-  }
-}
+const ofRule = ({ name }: RuleDefinition, { range, messageId, data }: Message): LintReport => ({
+  rule: name,
+  range,
+  messageId,
+  data,
+});
 
-const describeEnabled = (run: RuleRun, messages: readonly Message[]): object[] =>
-  messages.filter((message) => isEnabled(run, message)).map((message) => describe(run, message));
-
-const isEnabled = ({ rule, context }: RuleRun, message: Message): boolean =>
-  !directivesOf(context.sourceCode).isDisabled(rule.name, message.range) &&
-  !deferToFormerRule(rule, context, message);
-
-function checkCode(run: RuleRun, model: Model, file: OpenFile, options: RuleOptions): object[] {
-  const { rule, context, linted } = run;
-  const rules = enabledRulesOf(linted);
-  const reports = runRule(rule, file, options).filter(
-    (report) => meetsConfidence(report, file) && !hasExcludedCause(model, report) && isEnabled(run, report),
-  );
-  if (reports.length === 0) return [];
-  const suppressions = readSuppressions(file.root);
-  const isCovered = (report: Report): boolean => {
-    const cause = locateCause(report);
-    return !!cause && new SuppressedHelpers(model, rules, rule.name, suppressions).coversCallers(cause.path);
-  };
-  const isInBaseline = ({ messageId, range }: Report): boolean =>
-    baselineOf(model)(rules).accepts({ path: file.path, rule: rule.name, messageId, range });
-  const shown = reports.filter(
-    (report) =>
-      !isCovered(report) &&
-      !isInBaseline(report) &&
-      !isLeftToOtherStep(context.sourceCode, rule.name, file, report),
-  );
-  // An editor shows suppressed reports, and `--fix` repairs them.
-  const isSuppressed = onlyReports() && shown.length <= (suppressions(rule.name).get(file.path) ?? 0);
-  return shown.map((report) => {
-    // ESLint needs the report to see that its comment or suppression is in use, but shows neither the message nor a fix.
-    const isHidden = isSuppressed || allDirectivesOf(context.sourceCode).isDisabled(rule.name, report.range);
-    const { advice, ...offer } = isHidden
-      ? {}
-      : recoverFrom(QueryBudgetError, { advice: adviseByHand() }, () =>
-          model.trackPlan(file, () => offerFix({ ...report, file, whenFixed }, context.sourceCode)),
-        );
-    const byHand = advice && withRepair(advice, report);
-    return { node: report.node, ...describe(run, report, byHand), ...offer };
+function checkLua({ linted: { path, config }, rules, text, isEnabled }: Lint): LintReport[] {
+  return [...rules.keys()].flatMap((rule) => {
+    const messages = runLuaRule(rule, text, path).filter((message) => isEnabled(ofRule(rule, message)));
+    return omitAcceptedInScript(rule, messages, { path, text, config }).map((message) => ({
+      ...ofRule(rule, message),
+      advice: withRepair(adviseByHand(), message),
+    }));
   });
 }
 
-function checkLua(run: RuleRun): object[] {
-  const { rule, context, linted } = run;
-  const script = { path: linted.path, text: context.sourceCode.text, config: linted.config };
-  const messages = runLuaRule(rule, script.text, script.path).filter((each) => isEnabled(run, each));
-  return omitAcceptedInScript(rule, messages, script).map((message) =>
-    describe(run, message, withRepair(adviseByHand(), message)),
-  );
+function* checkCode(lint: Lint, model: Model): Generator<LintReport> {
+  const { linted, rules, isEnabled } = lint;
+  const { path, open, suppliesLocks } = linted;
+  const baseline = new Baseline(model, rules);
+  const listMessages = (rule: RuleDefinition): Message[] => [
+    ...(open && rule.checkVerdicts ? rule.checkVerdicts(judgeFile(model, path)) : []),
+    ...baseline.listNewCalls(path, rule.name),
+  ];
+  // These need the linted file's analysis, which the trial of a fix and the search for broken locks drop.
+  for (const rule of rules.keys())
+    yield* listMessages(rule)
+      .map((message) => ofRule(rule, message))
+      .filter(isEnabled);
+  const file = open && !examineFile(model, path, rules).isClean ? open() : null;
+  if (file) yield* reportFindings(lint, model, file, baseline);
+  if (suppliesLocks) yield* listBrokenLocks(model, path, rules, baseline.accepts).filter(isEnabled);
 }
 
-/** English messages are reported by id; Chinese ones as literal text. */
-function describe(run: RuleRun, { range, messageId, data }: Message, advice?: Text): object {
-  const { sourceCode } = run.context;
-  const { language } = run.linted.settings;
-  const text = run.rule.messages[messageId] ?? SHARED_MESSAGES[messageId];
-  return {
-    loc: { start: sourceCode.getLocFromIndex(range[0]), end: sourceCode.getLocFromIndex(range[1]) },
-    ...(language === 'en' ? { messageId } : { message: (text?.[language] ?? '') + ADVICE }),
-    data: inLanguage({ ...data, byHand: advice ?? '' }, language),
-  };
+interface Offered extends RuleReport {
+  readonly isAccepted: boolean;
+  readonly offer: Offer;
+}
+
+function reportFindings(lint: Lint, model: Model, file: OpenFile, baseline: Baseline): LintReport[] {
+  const { linted, rules, text, isEnabled } = lint;
+  const { path } = file;
+  const listOffered = lazy((): Offered[] => {
+    const offerFix = createOffers(file);
+    return listReports(model, file, rules).map((each) => {
+      const { rule, report, isDisabled } = each;
+      const isAccepted = baseline.accepts({ ...report, path, rule: rule.name });
+      const plan = (): Offer => model.trackPlan(file, () => offerFix({ ...report, file }));
+      // ESLint needs a disabled report to see that its comment is in use, but shows neither the message nor a fix.
+      const offer: Offer =
+        isAccepted || isDisabled ? {} : recoverFrom(QueryBudgetError, { advice: adviseByHand() }, plan);
+      return { ...each, isAccepted, offer };
+    });
+  });
+  const toReports = (offered: readonly Offered[]): LintReport[] =>
+    offered
+      .filter(({ isAccepted }) => !isAccepted)
+      .map(({ rule, report, offer: { advice, fix, suggestions } }) => ({
+        ...ofRule(rule, report),
+        advice: advice && withRepair(advice, report),
+        fix,
+        suggestions,
+      }))
+      .filter(isEnabled);
+
+  const variant = Array.from(rules, ([{ name }, options]) => [
+    name,
+    options,
+    baseline.listAccepted(path, name),
+  ]);
+  const stored = recallReports(model, path, [variant, [...runningRulesOf(linted).keys()]], () =>
+    listOffered().some(hasEdit) ? null : toReports(listOffered()),
+  );
+  return stored ?? toReports(withWholeFixes({ model, rules, path, text }, file, listOffered()));
+}
+
+/** An edit never comes from the cache. */
+const hasEdit = ({ offer: { firstStep, suggestions = [] } }: Offered): boolean =>
+  !!firstStep || suggestions.length > 0;
+
+/** Replaces each first step by the whole fix, or by the reason why ESLint has none. */
+function withWholeFixes(linted: LintedText, file: OpenFile, offered: readonly Offered[]): readonly Offered[] {
+  if (!offered.some(({ offer }) => offer.firstStep)) return offered;
+  const findings = new Map<Offered, PlannedFinding>();
+  for (const each of offered.filter(({ isDisabled }) => !isDisabled))
+    findings.set(each, { ...toFinding(file, each), ...each.offer, isReported: !each.isAccepted });
+  const outcomes = completeFixes(linted, [...findings.values()]);
+  return offered.map((each) => {
+    const finding = findings.get(each);
+    const outcome = finding && outcomes.get(finding);
+    if (!outcome) return each;
+    const result = typeof outcome === 'string' ? { advice: adviseOnRefusal(outcome) } : { fix: outcome };
+    return { ...each, offer: { ...each.offer, ...result } };
+  });
 }

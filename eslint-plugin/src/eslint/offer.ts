@@ -1,64 +1,77 @@
-/** Presents fixes to ESLint: a safe one for `--fix`, the others as suggestions. */
-import type { Rule } from 'eslint';
+/** Plans a reported finding for ESLint: the first step of a safe fix, suggestions, or what to do instead. */
 import { hasTrait, isTokenDefect } from 'lockproof-engine';
-import type { Text } from '../support/text.ts';
-import { planFix, planFixes, planWithRuntime, SUGGESTIONS, type FixRequest } from '../fixes/index.ts';
+import {
+  findForeignChange,
+  hasRequestsElsewhere,
+  mayHaveFix,
+  planFixes,
+  planWithRuntime,
+  type FixRequest,
+} from '../fixes/index.ts';
 import { mayImportRuntime, supportsRuntime } from '../fixes/manifest.ts';
-import type { Fix, Rewrite } from '../fixes/result.ts';
+import type { Edit, Fix, Rewrite } from '../fixes/result.ts';
 import { findParserError } from '../frontends/parse/javascript.ts';
-import { respectDisableComments } from '../rules/disabled-code.ts';
-import { adviseByHand, adviseOn } from './advice.ts';
-import { ignoresFixes } from './command-line.ts';
 import type { FileLock } from '../locks/index.ts';
-import { lazy, once } from '../support/once.ts';
+import type { OpenFile } from '../project/interfaces.ts';
+import { respectDisableComments } from '../rules/disabled-code.ts';
+import { once } from '../support/once.ts';
+import type { Text } from '../support/text.ts';
+import { adviseByHand, adviseOn, adviseOnRefusal } from './advice.ts';
 
-interface Offer {
-  readonly fix?: Rule.ReportFixer;
-  readonly suggest?: object[];
-  /** What to do, if there is no `fix`. */
+export interface Offer {
+  /** A safe fix in the linted file. ESLint gets it only with the steps that follow it. */
+  readonly firstStep?: Rewrite;
+  /** Those steps as one edit. */
+  readonly fix?: Edit;
+  readonly suggestions?: readonly Rewrite[];
+  /** What to do, if there is no `firstStep`. */
   readonly advice?: Text;
+  /** True if `check --fix` may edit other files for this finding. */
+  readonly spansFiles?: boolean;
 }
 
 interface Planned {
   readonly messageId: string;
-  readonly fixes: readonly Fix[];
+  readonly best: Fix | undefined;
   readonly offer: Offer;
 }
-
-/** A lock's analysis may outlive an edit that outdates its plans, so these are shared only within one lint. */
-const plansOf = once<object, (lock: FileLock) => (() => Planned)[]>(() => once(() => []));
 
 /** The findings that one rewrite of a lock settles together. */
 const isAboutOwnership = (messageId: string): boolean =>
   hasTrait(messageId, 'ofCommand') || isTokenDefect(messageId);
 
-/** True if a plan for another finding of the lock rewrites this one's code too, or has refused a finding of its kind. */
-function answers({ messageId, fixes: [best] }: Planned, request: FixRequest): boolean {
-  if (!best || best.kind === 'declined') return messageId === request.messageId;
+/** True if the safe fix of another finding of the lock settles this one too. Otherwise this one may have a better fix of its own. */
+function answers({ messageId, best }: Planned, { file, node, messageId: asked }: FixRequest): boolean {
+  if (best?.kind !== 'safe') return false;
   // A new token may only change the declaration of the value, and not the acquire that is reported.
-  if (best.id === 'ownToken' && isTokenDefect(request.messageId)) return true;
-  const [start, end] = request.node.range;
+  if (best.id === 'ownToken' && isTokenDefect(asked)) return true;
+  const [start, end] = node.range;
+  const edits = best.files.find(({ path }) => path === file.path)?.edits ?? [];
   return (
-    [messageId, request.messageId].every(isAboutOwnership) &&
-    best.files.some(({ edits }) => edits.some(({ range }) => range[0] < end && start < range[1]))
+    [messageId, asked].every(isAboutOwnership) &&
+    edits.some(({ range }) => range[0] < end && start < range[1])
   );
 }
 
-export function offerFix(request: FixRequest, sourceCode: object): Offer {
-  const { file, lock, messageId } = request;
-  if (file.settings.fixes === 'none' || ignoresFixes()) return {};
-  const earlier = lock ? plansOf(sourceCode)(lock) : [];
-  const known = earlier.find((plan) => answers(plan(), request));
-  const plan =
-    known ??
-    lazy(() => {
-      const fixes = withRuntimeOffer(request, planFixes(request, { singleFile: true })).map((fix) =>
-        respectDisableComments(file, fix),
-      );
-      return { messageId, fixes, offer: describeFixes(request, fixes) };
-    });
-  if (!known) earlier.push(plan);
-  return plan().offer;
+/** The returned function serves one lint of the file, because a lock's analysis may outlive an edit that outdates its plans. */
+export function createOffers(file: OpenFile): (request: FixRequest) => Offer {
+  const plansOf = once<FileLock, Planned[]>(() => []);
+  const isShared = once((lock: FileLock) => hasRequestsElsewhere(file, lock));
+  return (request) => {
+    const { lock, messageId } = request;
+    if (file.settings.fixes === 'none') return {};
+    if (lock && mayHaveFix(request) && isShared(lock))
+      return { spansFiles: true, advice: adviseCommand(file, adviseOnRefusal('spansFiles')) };
+    const earlier = lock ? plansOf(lock) : [];
+    const known = earlier.find((plan) => answers(plan, request));
+    if (known) return known.offer;
+    const fixes = withRuntimeOffer(request, planFixes(request, { keepsTests: true })).map((fix) =>
+      respectDisableComments(file, fix),
+    );
+    const offer = describeFixes(request, fixes);
+    earlier.push({ messageId, best: fixes[0], offer });
+    return offer;
+  };
 }
 
 /** Adds the fix that the runtime would allow, if the package lacks it and the best fix does without it. */
@@ -73,30 +86,22 @@ function withRuntimeOffer(request: FixRequest, planned: readonly Fix[]): readonl
 }
 
 function describeFixes(request: FixRequest, planned: readonly Fix[]): Offer {
-  const { language } = request.file.settings;
   const [best] = planned;
-  const suggest = planned
-    .slice(best?.kind === 'safe' ? 1 : 0)
-    .flatMap((fix) => (fix.kind === 'declined' ? [] : toSuggestion(fix, language)));
+  if (!best) return {};
+  const inFile = planned
+    .filter((fix) => fix.kind !== 'declined')
+    .filter((fix) => !findForeignChange(request, fix));
+  const spansFiles = best.kind !== 'declined' && !inFile.includes(best);
+  if (best.kind === 'safe' && !spansFiles) return { firstStep: best, suggestions: inFile.slice(1) };
   return {
-    ...(best?.kind === 'safe' ? { fix: toFixer(best) } : { advice: adviseBeyondFile(request) }),
-    ...(suggest.length > 0 && { suggest }),
+    suggestions: inFile,
+    advice: adviseCommand(request.file, adviseOn(best, spansFiles)),
+    spansFiles: spansFiles && best.kind === 'safe',
   };
 }
 
-/** `lockproof check` may edit other files too, so it can have a fix where ESLint has none, or only an unsafe one. */
-function adviseBeyondFile(request: FixRequest): Text {
-  const error = request.file.language ? null : findParserError();
-  return error ? adviseByHand(error.text) : adviseOn(respectDisableComments(request.file, planFix(request)));
-}
-
-const toFixer =
-  ({ files }: Rewrite): Rule.ReportFixer =>
-  (fixer) =>
-    files.flatMap(({ edits }) => edits.map(({ range, text }) => fixer.replaceTextRange([...range], text)));
-
-function toSuggestion(fix: Rewrite, language: keyof Text): object {
-  const id = fix.needsRuntime.length > 0 ? 'installRuntime' : fix.id;
-  const text = language === 'en' ? { messageId: id } : { desc: SUGGESTIONS[id][language] };
-  return { ...text, data: { title: fix.title[language] }, fix: toFixer(fix) };
+/** `lockproof check` cannot run without its parser. */
+function adviseCommand(file: OpenFile, advice: Text): Text {
+  const error = file.language ? null : findParserError();
+  return error ? adviseByHand(error.text) : advice;
 }

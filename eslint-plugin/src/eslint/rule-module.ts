@@ -5,7 +5,8 @@ import { optionsSchema } from '../rules/config-schema.ts';
 import { collectOptions, type RuleDefinition } from '../rules/define-rule.ts';
 import { pageOf } from '../support/page.ts';
 import { localize } from '../support/text.ts';
-import { ADVICE, createListeners, SHARED_MESSAGES } from './listeners.ts';
+import { ADVICE, SHARED_MESSAGES } from './descriptors.ts';
+import { createListeners } from './listeners.ts';
 
 export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
   const messages = Object.entries(rule.messages).map(([id, { en }]) => [id, en + ADVICE] as const);

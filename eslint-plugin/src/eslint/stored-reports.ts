@@ -4,11 +4,9 @@ import { markRead } from 'lockproof-engine/reads';
 import type { Model } from '../project/interfaces.ts';
 import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.ts';
 import { lazy } from '../support/once.ts';
-import type { Node } from '../support/types.ts';
 import { CacheFile, findCacheFolder } from '../workspace/cache-file.ts';
 import type { Workspace } from '../workspace/workspace.ts';
 import { isComponent } from '../frontends/parse/components.ts';
-import { ignoresFixes } from './command-line.ts';
 
 interface Storage {
   readonly workspace: Workspace;
@@ -61,34 +59,19 @@ export function isRelevantText(model: Model, path: string, text: string): boolea
     : model.files.isRelevant(path, text, () => index.importsIn(path, text));
 }
 
-interface Descriptor {
-  readonly node?: Pick<Node, 'range' | 'type'>;
-  readonly fix?: unknown;
-  readonly suggest?: unknown;
-}
-
 /**
- * The report descriptors of one rule for the linted file, whose text the store must have. Those with an edit are computed anew.
- * @param variant what they depend on beside the project and the model's settings: the rule and its options
+ * The reports of the linted file, whose text the store must have. Null if they are not to be stored, or cannot be.
+ * @param variant what they depend on beside the project and the model's settings: the rules and their options
  */
-export function recallReports(
+export function recallReports<Reports>(
   model: Model,
   path: string,
   variant: unknown,
-  compute: () => readonly Descriptor[],
-): readonly Descriptor[] {
-  let fresh: readonly Descriptor[] | undefined;
-  const stored =
-    isConnected(model) &&
-    model.derive('reports', `${JSON.stringify([variant, ignoresFixes()])} ${path}`, () => {
-      markRead(path);
-      fresh = compute();
-      return fresh.every(({ fix, suggest }) => !fix && !suggest) && fresh.map(withoutTree);
-    });
-  return fresh ?? (stored || compute());
+  compute: () => Reports | null,
+): Reports | null {
+  if (!isConnected(model)) return null;
+  return model.derive('reports', `${JSON.stringify(variant)} ${path}`, () => {
+    markRead(path);
+    return compute();
+  });
 }
-
-const withoutTree = ({ node, ...descriptor }: Descriptor): Descriptor => ({
-  ...descriptor,
-  ...(node && { node: { type: node.type, range: node.range } }),
-});

@@ -19,10 +19,6 @@ export interface FixRequest {
   readonly caller?: Span | undefined;
   /** For a helper's finding: a call of the one lock to fix if they cannot all be fixed at once. */
   readonly fallbackCaller?: Span | undefined;
-  /** True if the host can edit only one file at a time. */
-  readonly singleFile?: boolean | undefined;
-  /** For such a host: when it comes to another file. The default is the next run. */
-  readonly whenFixed?: ((path: string) => 'inNextRun' | 'inThisRun' | 'never') | undefined;
 }
 
 export interface FixContext {

@@ -19,7 +19,6 @@ export const SUGGESTIONS = {
   },
   ownToken: { en: 'Give each request a token of its own', zh: '让每个请求都有自己的令牌' },
   passToken: { en: 'Pass this lock a token of its own', zh: '给这把锁传入它自己的令牌' },
-  acceptToken: { en: 'Let the helper take a token', zh: '让辅助函数接收令牌' },
   requireToken: { en: 'Require the token, and remove the fallback', zh: '把令牌改为必填，并删掉后备代码' },
   whenHeld: { en: 'Release the lock only where it was acquired', zh: '只在拿到锁时释放' },
   cacheLock: { en: 'Use the lock of django-redis', zh: '改用 django-redis 的锁' },

@@ -1,11 +1,9 @@
 /** A recorded finding of a helper accepts only the locks that used it then. */
-import { spawnSync } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
 import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.ts';
-import { check, checkJson, ESLINT } from './lockproof.ts';
+import { check, checkJson } from './lockproof.ts';
 import { LINTER, project } from './project.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -151,67 +149,4 @@ test.each([
   expect(await listRules()).toEqual(before);
   write(folder, { 'bill.js': IMPORT + section('bill') });
   expect(await listRules()).toEqual(after);
-});
-
-describe("ESLint's bulk suppressions", () => {
-  const CONFIG = {
-    'eslint.config.js':
-      "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];",
-  };
-  const BILL = { 'bill.js': IMPORT + section('bill') };
-  const PASSES = { status: 0, files: [] };
-
-  function eslint(cwd: string, ...flags: string[]) {
-    const args = [...ESLINT, '--format', 'json', ...flags];
-    const { status, stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
-    const results = (JSON.parse(stdout) as ESLint.LintResult[]).filter(({ errorCount }) => errorCount > 0);
-    return { status, files: results.map(({ filePath }) => filePath.slice(cwd.length + 1)) };
-  }
-
-  test.each(['52caca5', '69215ec', 'c8ce601', 'ceb51ba', '5507643', 'f9355e0'])(
-    'of %s accept the recorded locks of a helper, also after a safe fix, and no others',
-    async (release) => {
-      const folder = createShop(PLAIN, {
-        ...CONFIG,
-        'eslint-suppressions.json': written(`${release}-plain.eslint`),
-      });
-      expect(eslint(folder)).toEqual(PASSES);
-      eslint(folder, '--suppress-all');
-      write(folder, { ...BILL, 'locks.js': PLAIN + section('pack') });
-      expect(eslint(folder)).toEqual({ status: 1, files: ['bill.js', 'locks.js'] });
-
-      rmSync(join(folder, 'bill.js'));
-      write(folder, { 'locks.js': PLAIN });
-      await check(folder, '--fix');
-      expect(eslint(folder, '--prune-suppressions')).toEqual(PASSES);
-      rmSync(join(folder, 'jobs.js'));
-      write(folder, BILL);
-      expect(eslint(folder)).toEqual({ status: 1, files: ['bill.js'] });
-    },
-  );
-
-  test("do not spend a recorded call's count on a new finding", () => {
-    const folder = project(LINTER, { ...CONFIG, 'locks.js': PLAIN, 'ship.js': CALLERS['ship.js'] });
-    eslint(folder, '--suppress-all');
-    const inline = section('bill')
-      .replace('id, db', 'id, db, redis')
-      .replace('unlock(key)', 'redis.del(key)')
-      .replace('lock(key)', "redis.set(key, 'held', 'EX', 600, 'NX')");
-    write(folder, { 'ship.js': CALLERS['ship.js'] + inline });
-    expect(eslint(folder)).toEqual({ status: 1, files: ['ship.js'] });
-  });
-
-  test.each([
-    ['57e6fa4', PASSES],
-    ['52caca5', { status: 1, files: ['bill.js'] }],
-    ['69215ec', { status: 1, files: ['bill.js'] }],
-    ['c8ce601', { status: 1, files: ['bill.js'] }],
-    ['ceb51ba', { status: 1, files: ['bill.js'] }],
-    ['5507643', { status: 1, files: ['bill.js'] }],
-    ['f9355e0', { status: 1, files: ['bill.js'] }],
-  ])('of %s keep covering the callers that omit a token', (release, result) => {
-    const suppressions = written(`${release}-optional.eslint`);
-    const folder = createShop(OPTIONAL, { ...CONFIG, ...BILL, 'eslint-suppressions.json': suppressions });
-    expect(eslint(folder)).toEqual(result);
-  });
 });

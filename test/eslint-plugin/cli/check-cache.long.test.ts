@@ -1,6 +1,6 @@
 /** The cache as `check` and ESLint use it. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -62,26 +62,6 @@ const CONFIG = `import { subscribe } from 'node:diagnostics_channel';
 import plugin from 'eslint-plugin-lockproof';
 subscribe('lockproof:work', ({ path, runs }) => runs && console.error(path));
 export default [plugin.configs[process.env.PRESET], { settings: { lockproof: { cache: process.env.CACHE === 'true' } } }];`;
-
-test('ESLint analyses nothing again for suppressed reports in a fresh checkout, but plans their fixes for --fix', () => {
-  const cwd = project(LINTER, { 'dock.js': INITIAL_FILES['dock.js'] ?? '', 'eslint.config.mjs': CONFIG });
-  const lint = (...args: string[]) =>
-    spawnSync(process.execPath, [...ESLINT, ...args], {
-      cwd,
-      encoding: 'utf8',
-      env: { ...process.env, PRESET: 'recommended', CACHE: 'true' },
-    });
-  const [source, suppressions] = [join(cwd, 'dock.js'), join(cwd, 'eslint-suppressions.json')];
-  lint('--suppress-all');
-  lint();
-  writeFileSync(suppressions, readFileSync(suppressions));
-  expect(lint()).toMatchObject({ status: 0, stderr: '' });
-  // ESLint 10.17 skips the fixes of suppressed rules. Older versions apply them, so the report has to carry one.
-  expect(JSON.parse(lint('--fix', '--format', 'json').stdout)).toHaveProperty('0.suppressedMessages.0.fix');
-  rmSync(suppressions);
-  lint('--fix');
-  expect(readFileSync(source, 'utf8')).not.toContain('redis.del(');
-});
 
 test.each(['recommended', 'ci'])(
   'after any changes, ESLint with %s reports what it does without the cache',

@@ -19,9 +19,6 @@ const BIN = join(root, 'runtime/bin/lockproof.js');
 /** The arguments with which Node runs ESLint. */
 export const ESLINT = [...V8_FLAGS, join(root, 'node_modules/eslint/bin/eslint.js')];
 
-/** ESLint lints each file as soon as it has been read. With one thread for reading, that is the order of its arguments. */
-export const ORDERED_ENV = { ...process.env, UV_THREADPOOL_SIZE: '1' };
-
 export interface Run {
   /** As a shell shows it: 128 plus the number of a signal that has ended the process. */
   code: number | null;

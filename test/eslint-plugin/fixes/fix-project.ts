@@ -20,7 +20,7 @@ export interface FixOptions {
   readonly apply?: 'safe' | 'unsafe' | 'alternative' | undefined;
   /** Names of rules and message ids. Other findings are ignored. */
   readonly only?: readonly string[] | undefined;
-  /** Fixes as `eslint --fix` does: one file after the other, with no edit in any other, and in as many runs as it takes. */
+  /** Fixes as the editor does on save: one file after the other, with no edit in any other. */
   readonly singleFile?: boolean | undefined;
   /** Gets each finding that is left although `check` has announced a safe fix for it. */
   readonly onUnapplied?: (finding: Finding) => void;
@@ -51,9 +51,6 @@ export const manifest = (hasRuntime: boolean, more: object = {}): string =>
   });
 
 export const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
-
-/** The manual promises that ESLint's fixes rest after this many runs. */
-export const MAX_ESLINT_RUNS = 3;
 
 /** @throws if a result does not parse, or the fixes do not converge */
 export async function fixProject(given: Files, options: FixOptions = {}): Promise<Fixed> {
@@ -94,15 +91,8 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
         }
       }
     };
-    if (!options.singleFile) await apply(paths);
-    for (
-      let run = 0, before = -1;
-      options.singleFile && run < MAX_ESLINT_RUNS && before < applied.length;
-      run++
-    ) {
-      before = applied.length;
-      for (const path of paths.toSorted()) await apply([path]);
-    }
+    for (const among of options.singleFile ? paths.toSorted().map((path) => [path]) : [paths])
+      await apply(among);
     const left: Planned[] = [];
     for (const finding of await listFindings(project, paths, options))
       left.push(inProject({ ...finding, fix: await planFix(project, finding, options) }));

@@ -28,7 +28,7 @@ const describeRun = (chosen: Traits, before: Files, fixed: Fixed): string =>
 async function fixAndRun(chosen: Traits, options: FixOptions): Promise<Fixed> {
   const before = writeProject(chosen);
   const fixed = await fixProject(before, options);
-  const failure = await checkFixes(chosen, before, fixed, { ioredis, nodeRedis }, options).catch(String);
+  const failure = await checkFixes(chosen, before, fixed, { ioredis, nodeRedis }).catch(String);
   // A long run goes on after a failure, so that it shows all of them.
   expect
     .soft(failure, `SEED=${seed}: ${String(failure)}\n${describeRun(chosen, before, fixed)}`)
@@ -62,7 +62,7 @@ const plain: Traits = {
 };
 
 test.each(['del', 'get, del', 'get, del, else'] as const)(
-  "ESLint's first step hides no race of a factory: %s",
+  'a fix on save hides no race of a factory: %s',
   async (release) => {
     const chosen: Traits = { ...plain, layout: 'factory', wrapping: 'service', release, isSplit: true };
     const { locks } = await fixAndRun(chosen, { singleFile: true });
@@ -95,12 +95,12 @@ test.each<Partial<Traits>>([
   expect(left).toEqual([]);
 });
 
-test.each<[Partial<Traits>, FixOptions]>([
-  [{ layout: 'release helper, acquire in try', release: 'get, del' }, { singleFile: true }],
-  [{ layout: 'both helpers, acquire in try', release: 'get, del', hasRuntime: true }, { singleFile: true }],
-  [{ layout: 'object, acquire in try', release: 'unchecked script' }, {}],
-])('a refused request in another file records no loss: %j %j', async (parts, options) => {
-  const { left } = await fixAndRun({ ...plain, isSplit: true, ...parts }, options);
+test.each<Partial<Traits>>([
+  { layout: 'release helper, acquire in try', release: 'get, del' },
+  { layout: 'both helpers, acquire in try', release: 'get, del', hasRuntime: true },
+  { layout: 'object, acquire in try', release: 'unchecked script' },
+])('a refused request in another file records no loss: %j', async (parts) => {
+  const { left } = await fixAndRun({ ...plain, isSplit: true, ...parts }, {});
   expect(left).toEqual([]);
 });
 

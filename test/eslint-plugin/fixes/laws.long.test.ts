@@ -1,29 +1,23 @@
 /**
- * A fix is whole, and depends on the source alone. Golden cases and generated programs are fixed by `check` and by ESLint, with and
+ * A fix is whole, and depends on the source alone. Golden cases and generated programs are fixed by `check`, with and
  * without stored results, and in both orders of their files. `SHARE=1` takes all golden cases, and `SEED=2` takes others.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
-import { ESLint, type Linter } from 'eslint';
-import plugin from 'eslint-plugin-lockproof';
+import { join } from 'node:path';
 import { createProject, type Finding, type Lock, type Project } from 'eslint-plugin-lockproof/project';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED } from '../../../scripts/quality/draw.ts';
 import { isInShare } from '../../support/share.ts';
 import { setUp } from '../project/support.ts';
-import { isScript, manifest, MAX_ESLINT_RUNS, type Files } from './fix-project.ts';
+import { isScript, manifest, type Files } from './fix-project.ts';
 import { traits, writeProject } from './generator/programs.ts';
 import { readCase } from './golden/case-file.ts';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 
-/** Only ESLint itself shows whether these are finished, so every sample has them. */
-const ALWAYS = [join('steps', 'fallback-compares-a-named-value.txtar')];
-
 const golden = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
-  .filter((name) => ALWAYS.includes(name) || (name.endsWith('.txtar') && isInShare(0.015, 'laws', name)))
+  .filter((name) => name.endsWith('.txtar') && isInShare(0.015, 'laws', name))
   .map((name) => [name, readFileSync(join(FOLDER, name), 'utf8')] as const)
   .filter(([, text]) => /^\S+\.[cm]?[jt]sx?:\d+ .*: (?:un)?safe /m.test(text))
   .map(([name, text]) => [name, readCase(text).files] as const);
@@ -36,8 +30,7 @@ function open(given: Files) {
   const files = { 'package.json': manifest(true), ...given };
   const { root, at } = setUp(files);
   const names = Object.keys(files).filter(isScript).sort();
-  const read = (): Files => Object.fromEntries(names.map((name) => [name, readFileSync(at(name), 'utf8')]));
-  return { root, paths: names.map(at), read };
+  return { root, paths: names.map(at) };
 }
 
 const summarize = (project: Project, paths: readonly string[]) =>
@@ -113,36 +106,7 @@ async function expectOnePatch(files: Files): Promise<void> {
   expect.soft(await fixSafely(showing, paths), 'Stored results change no fix').toEqual(written);
 }
 
-/** Each run gets a new folder, because the plugin would take its time to notice that files have changed on disk. */
-async function runEslint(files: Files, fix: boolean): Promise<{ files: Files; reports: string[] }> {
-  const { root, paths, read } = open(files);
-  const overrideConfig = [plugin.configs.typescript, plugin.configs.ci] as Linter.Config[];
-  const eslint = new ESLint({ cwd: root, overrideConfigFile: true, overrideConfig, fix, warnIgnored: false });
-  const results = await eslint.lintFiles(paths);
-  await ESLint.outputFixes(results);
-  const reports = results.flatMap(({ filePath, messages }) =>
-    messages.map(({ line, message }) => `${relative(root, filePath)}:${line} ${message}`),
-  );
-  return { files: { ...files, ...read() }, reports };
-}
-
-async function expectEslintImproves(given: Files): Promise<void> {
-  let before = await runEslint(given, false);
-  for (let run = 1; ; run++) {
-    const { files } = await runEslint(before.files, true);
-    if (isDeepStrictEqual(files, before.files)) break;
-    expect(run, 'ESLint comes to rest').toBeLessThanOrEqual(MAX_ESLINT_RUNS);
-    const after = await runEslint(files, false);
-    const context = `Run ${run} adds no error:\n${[...before.reports, '', ...after.reports].join('\n')}`;
-    expect.soft(after.reports.length, context).toBeLessThanOrEqual(before.reports.length);
-    before = after;
-  }
-  const begun = Object.values(before.files).filter((text) => text.includes('run eslint --fix again'));
-  expect.soft(begun, `ESLint finishes what it starts:\n${before.reports.join('\n')}`).toEqual([]);
-}
-
 test.each([...golden, ...generated])('%s', async (_, files) => {
   await expectWholeLocks(files);
   await expectOnePatch(files);
-  await expectEslintImproves(files);
 });

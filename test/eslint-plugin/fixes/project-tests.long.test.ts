@@ -76,7 +76,7 @@ test('a test passes after its fix, and an updated one fails without the release'
   };
   for (const name of readdirSync(FOLDER).filter((each) => !each.startsWith('jest-'))) {
     const { files, options, outcome } = readCase(readFileSync(join(FOLDER, name), 'utf8'));
-    if (outcome === 'unchanged' || options.singleFile) continue;
+    if (outcome === 'unchanged') continue;
     const fixed = await fixProject(files, options);
     add(name, fixed.files, 'passed');
     if (name.startsWith('updates-')) add(`${name} without release`, withoutRelease(fixed.files), 'failed');

@@ -34,8 +34,8 @@ const BUGS: Readonly<Record<string, (name: string) => string>> = {
 const SETTINGS = [
   { title: 'with the runtime', hasRuntime: true, singleFile: false },
   { title: 'without the runtime', hasRuntime: false, singleFile: false },
-  { title: 'in ESLint, with the runtime', hasRuntime: true, singleFile: true },
-  { title: 'in ESLint, without the runtime', hasRuntime: false, singleFile: true },
+  { title: 'on save, with the runtime', hasRuntime: true, singleFile: true },
+  { title: 'on save, without the runtime', hasRuntime: false, singleFile: true },
 ];
 
 for (const [hostName, host] of Object.entries(HOSTS))

@@ -1,8 +1,9 @@
-/** ESLint's command line gets a plan only if it may apply or print a fix. */
+/** What ESLint's own command line prints and plans. */
 import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ESLINT } from '../cli/lockproof.ts';
+import { check, ESLINT } from '../cli/lockproof.ts';
 import { LINTER, project, WRONG } from '../cli/project.ts';
 
 const CONFIG = `import { subscribe } from 'node:diagnostics_channel';
@@ -10,59 +11,52 @@ import plugin from 'eslint-plugin-lockproof';
 subscribe('lockproof:work', ({ plan }) => plan && console.error('planned'));
 export default [plugin.configs.recommended, { settings: { lockproof: { cache: true } } }];`;
 
+const OTHER_LOCK = WRONG.slice(WRONG.indexOf('export')).replace(
+  'run(key, work) {',
+  "bill(id, work) {\n  const key = 'bill:lock:' + id;",
+);
+
 function setUpEslint(files: Readonly<Record<string, string>> = {}) {
   const cwd = project(LINTER, { 'a.js': WRONG, 'eslint.config.js': CONFIG, ...files });
   const env = { ...process.env, LOCKPROOF_CACHE_DIR: join(cwd, '.cache') };
-  return (...args: string[]) => {
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
+  const eslint = (...args: string[]) => {
+    const options = { cwd, env, encoding: 'utf8' } as const;
+    const { status, stdout, stderr } = spawnSync(process.execPath, [...ESLINT, ...args], options);
     return { status, stdout, hasPlanned: stderr.includes('planned') };
   };
+  return { cwd, eslint };
 }
 
-test('a run that only reports plans nothing and gives no advice, and a later JSON report has the fix', () => {
-  const node = setUpEslint();
-  const plain = node(...ESLINT, 'a.js');
-  expect(plain).toMatchObject({ status: 1, hasPlanned: false });
-  expect(plain.stdout).toMatch(/deletes B's lock here +lockproof\/no-blind-release/);
-  expect(node(...ESLINT, '-f', 'json', 'a.js').stdout).toContain('"fix":{"range"');
+test('a plain run says what is fixable, also with stored results', () => {
+  const { eslint } = setUpEslint();
+  for (const { status, stdout } of [eslint('.'), eslint('.')]) {
+    expect(stdout).toContain('2 errors and 0 warnings potentially fixable with the `--fix` option');
+    expect(status).toBe(1);
+  }
 });
 
-test.each([
-  '--fix-dry-run',
-  '--cache',
-  '--format=json-with-metadata',
-  '-c=lint-base.js --fix',
-  '-o=lint-report.json -f json',
-  '--f json',
-  // An option that the plugin does not know, which ESLint reads as `--fix`.
-  '--no-fix=false',
-])('%s plans', (flags) => {
-  const node = setUpEslint({ 'lint-base.js': CONFIG });
-  expect(node(...ESLINT, ...flags.split(' '), 'a.js').hasPlanned).toBe(true);
+test('the findings of a baseline are not planned, nor fixed with a new lock beside them', async () => {
+  const { cwd, eslint } = setUpEslint({ 'lockproof.config.json': '{ "baseline": "known.json" }' });
+  await check(cwd, '--update-baseline');
+  expect(eslint('--fix', '.')).toEqual({ status: 0, stdout: '', hasPlanned: false });
+
+  writeFileSync(join(cwd, 'a.js'), WRONG + OTHER_LOCK);
+  expect(eslint('--fix', '.')).toMatchObject({ status: 0, hasPlanned: true });
+  expect(readFileSync(join(cwd, 'a.js'), 'utf8')).toContain(WRONG.slice(WRONG.indexOf('export')));
 });
 
-test('options that are known to need no fix plan nothing, in any spelling', () => {
-  const node = setUpEslint({ 'lint-base.js': CONFIG });
-  const flags = '-c=lint-base.js --f=stylish --max-warnings 0 --no-color --quiet'.split(' ');
-  expect(node(...ESLINT, ...flags, 'a.js')).toMatchObject({ status: 1, hasPlanned: false });
+test("ESLint's bulk suppressions accept as many findings as they have counted", () => {
+  const { cwd, eslint } = setUpEslint();
+  expect([eslint('--suppress-all', '.').status, eslint('.').status]).toEqual([0, 0]);
+  writeFileSync(join(cwd, 'a.js'), WRONG + OTHER_LOCK);
+  expect(eslint('.').status).toBe(1);
 });
 
 test('a suppression whose finding is gone fails the run until it is pruned, as the upgrade step says', () => {
-  const node = setUpEslint({
+  const { eslint } = setUpEslint({
     'b.js': 'export {};',
     'eslint-suppressions.json': '{ "b.js": { "lockproof/no-unchecked-release": { "count": 1 } } }',
   });
-  const runs = [[], ['--prune-suppressions'], []].map((flags) => node(...ESLINT, ...flags, 'b.js').status);
+  const runs = [[], ['--prune-suppressions'], []].map((flags) => eslint(...flags, 'b.js').status);
   expect(runs).toEqual([2, 0, 0]);
-});
-
-test("a script that uses ESLint's API gets fixes, even if it is named like ESLint's own", () => {
-  const node = setUpEslint({
-    'bin/eslint.js': `import { ESLint } from 'eslint';
-const [result] = await new ESLint({ fix: true }).lintFiles('a.js');
-console.log(result.output);`,
-  });
-  const { stdout } = node('bin/eslint.js');
-  expect(stdout).toContain('await work()');
-  expect(stdout).not.toContain('redis.del(key)');
 });

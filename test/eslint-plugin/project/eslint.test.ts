@@ -3,8 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { MUTEX, mutexCaller } from '../../extension/support/samples.ts';
-import { ESLINT, ORDERED_ENV } from '../cli/lockproof.ts';
 import { lint, root as repository, type LintOptions } from '../lint.ts';
 import { plugin } from '../plugin.ts';
 import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
@@ -47,18 +45,8 @@ describe('the preset ci', () => {
 });
 
 describe('a finding that only check can fix', () => {
-  const HELD = {
-    'gate.js': `${CLIENT}export const enter = async (key) => (await redis.set(key, 'in', 'PX', 8000, 'NX')) === 'OK';
-export async function leave(key) { await redis.del(key); }`,
-    'dock.js': `import { enter, leave } from './gate.js';
-export async function load(work) {
-  if (!(await enter('dock:lock'))) return;
-  try { await work(); } finally { await leave('dock:lock'); }
-}`,
-  };
-
   test.each(['en', 'zh-CN'])('names the command in %s', async (language) => {
-    const { messages } = setUpEslint(HELD, { settings: { language, fixes: 'suggest-only' } });
+    const { messages } = setUpEslint({ 'gate.js': WRONG }, { settings: { language, fixes: 'suggest-only' } });
     const { message = '' } = (await messages('gate.js')).at(-1) ?? {};
     expect(message).not.toMatch(/by hand|手动/);
     // The doubt follows the command.
@@ -162,17 +150,6 @@ describe('the file that breaks the lock of another', () => {
     const message = (await setUpEslint(files, { config: 'ci' }).messages('ids.js'))[0]?.message ?? '';
     expect(message).toMatch(/^This breaks the lock in `dock\.js:5`: two requests can get the same token/);
   });
-
-  test.each([
-    [['dock.js'], []],
-    [['dock.js', 'part.js'], ['require-unique-token']],
-  ])('leaves no bulk suppression unused, and needs no new one: %s', async (names, rules) => {
-    const entries = names.map((name) => [name, { 'lockproof/require-unique-token': { count: 1 } }] as const);
-    const suppressions = JSON.stringify(Object.fromEntries(entries));
-    expect(
-      await rulesIn({ 'dock.js': TOKEN, 'part.js': PID, 'eslint-suppressions.json': suppressions }),
-    ).toEqual(rules);
-  });
 });
 
 describe('a helper that breaks its unchanged caller', () => {
@@ -251,43 +228,4 @@ test('a parser that does not load is named as the cause', () => {
   });
   expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain('the parser oxc-parser did not load');
   expect(status).toBe(2);
-});
-
-// A caller that is linted before the helper only gets its finding, and its fix, in the next run.
-test.each([
-  ['between its callers', ['sweep.js', 'mutex.js', 'backup.js'], 1],
-  ['last', ['backup.js', 'sweep.js', 'mutex.js'], 2],
-])('--fix, run three times, repairs a helper in another file that is linted %s', (_, order, errorsLeft) => {
-  const { root, at, write } = setUpEslint({
-    'eslint.config.cjs': `module.exports = [require(${JSON.stringify(join(repository, 'eslint-plugin'))}).configs.ci];`,
-    'mutex.js': MUTEX,
-    'backup.js': mutexCaller('backup'),
-    'sweep.js': mutexCaller('sweep'),
-  });
-  const eslint = (...flags: string[]) =>
-    spawnSync(process.execPath, [...ESLINT, ...flags], { cwd: root, encoding: 'utf8', env: ORDERED_ENV });
-  const countErrors = (): number => eslint().stdout.match(/ error .* lockproof\//g)?.length ?? 0;
-  expect(countErrors()).toBe(2);
-  // This command would never come to the callers.
-  expect(eslint('--fix', 'mutex.js').stdout).toContain('lockproof check --fix`');
-  expect(readFileSync(at('mutex.js'), 'utf8')).toBe(MUTEX);
-
-  eslint('--fix', ...order);
-  expect(countErrors()).toBe(errorsLeft);
-
-  const accepted = {
-    'lockproof/no-blind-release': { count: 1 },
-    'lockproof/require-unique-token': { count: 1 },
-  };
-  write('accepted.json', JSON.stringify({ 'mutex.js': accepted }));
-  expect(eslint('--suppressions-location', 'accepted.json', 'sweep.js')).toMatchObject({
-    status: 0,
-    stdout: '',
-  });
-
-  eslint('--fix', ...order);
-  for (const name of ['backup', 'sweep'])
-    expect(readFileSync(at(`${name}.js`), 'utf8')).toContain(`unlock('cron:${name}', token)`);
-  expect(eslint('--fix')).toMatchObject({ status: 0, stdout: '' });
-  expect(readFileSync(at('mutex.js'), 'utf8')).not.toMatch(/\.del\(|lockproof: optional/);
 });

@@ -225,4 +225,13 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
 
 const BY_MESSAGE = new Map(Object.entries(FIXERS));
 
+/** The messages whose fix is a strategy of its own. */
+const WITH_STRATEGY = new Set(['acquireWithoutToken', 'uncheckedWrite', 'unrenewedLease', 'unusedFallback']);
+
+/** False if no code would get a fix for this message. */
+export function mayHaveFix(request: FixRequest): boolean {
+  const { rewritesLock, write } = fixerOf(request);
+  return !!(rewritesLock ?? write) || WITH_STRATEGY.has(request.messageId);
+}
+
 export const fixerOf = ({ messageId }: FixRequest): Fixer => BY_MESSAGE.get(messageId) ?? {};

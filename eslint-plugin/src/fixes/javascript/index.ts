@@ -38,13 +38,7 @@ export const listAlternatives = (request: FixRequest): Candidate[] =>
     : [];
 
 function finishDraft(request: FixRequest, candidate: Candidate): Candidate {
-  if (!isDraft(candidate)) return candidate;
-  const firstStep = (path: string): Candidate =>
-    finishDraft(
-      request,
-      catchObstacle(() => candidate.firstStep?.(path) ?? null),
-    );
-  return catchObstacle(() => cleanUpDraft(request.file, { ...candidate, firstStep }));
+  return isDraft(candidate) ? catchObstacle(() => cleanUpDraft(request.file, candidate)) : candidate;
 }
 
 /** Removes what the edits leave unused, and lays out the blocks that they break. */

@@ -166,7 +166,7 @@ interface Verdict {
   readonly callers: readonly OpenFile[];
 }
 
-/** Without a finding, as for the first of several steps, only new output is looked for. */
+/** Without a finding, as for a report from syntax alone, only new output is looked for. */
 function judgeLock(
   request: FixRequest,
   draft: Draft,

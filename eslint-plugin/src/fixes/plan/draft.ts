@@ -122,8 +122,6 @@ export interface Draft {
   readonly signatures?: readonly Span[];
   /** The request that gets a token while others may keep the finding. It is verified instead of that. */
   readonly moved?: MovedRequest;
-  /** For a host that edits one file at a time: a step towards this fix that works in that file alone. Later findings have the rest. */
-  readonly firstStep?: (path: string) => Candidate;
   /** The same fix with more code, which avoids a false report of a loss. It is tried next. */
   readonly quieter?: (whole: Draft) => Draft | null;
   /** Files in which the edits import the runtime. */

@@ -16,9 +16,9 @@ import { isRuntimeOffered, withRuntimeOffered } from '../runtime-offer.ts';
 import { assessDraft, declineFix, type Assessment } from './assess.ts';
 import { withOwnPlanBudget, withPlanBudget } from './budget.ts';
 import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.ts';
-import { assessFirstStep, findForeignChange } from './first-step.ts';
 import { expects } from './kinds.ts';
 import { findTokenFinding } from './lock-requests.ts';
+import { findForeignChange } from './one-file.ts';
 import { publishStage } from './stages.ts';
 import { planTokenFirst } from './token-first.ts';
 import { addChange, assessWholeLock, type HasSafeFix } from './whole-lock.ts';
@@ -26,10 +26,8 @@ import { addChange, assessWholeLock, type HasSafeFix } from './whole-lock.ts';
 export interface PlanOptions {
   /** False skips the verifier: the result then predicts a fix, and must not be applied. */
   readonly verify?: boolean | undefined;
-  /** For ESLint, which cannot edit other files. */
+  /** Declines a fix that does not lie wholly in the reported file. It implies `keepsTests`. */
   readonly singleFile?: boolean | undefined;
-  /** With `singleFile`: the file of a helper, which may be edited instead of the reported one. */
-  readonly stepIn?: string | undefined;
   /** For a helper's finding: fixes only the lock that makes this call. */
   readonly caller?: Span | undefined;
   /** For a helper's finding: fixes all of its locks if that is possible, and otherwise the one that makes this call. */
@@ -52,8 +50,15 @@ function runPlan<T>({ file, node, messageId }: FixRequest, plan: () => T): T {
   return countAsPlan(`${file.path}:${node.loc.start.line} ${messageId}`, () => withPlanBudget(plan));
 }
 
-export const planFix = (request: FixRequest, options: PlanOptions = {}): Fix =>
-  runPlan(request, () => planTokenFirst(request, (one) => chooseFix(one, options).fix, options.singleFile));
+export function planFix(request: FixRequest, options: PlanOptions = {}): Fix {
+  const plan = (): Fix => planTokenFirst(request, (one) => chooseFix(one, options).fix);
+  return runPlan(request, () => keepToFile(request, plan(), options));
+}
+
+function keepToFile(request: FixRequest, fix: Fix, { singleFile }: PlanOptions): Fix {
+  const foreign = singleFile && fix.kind !== 'declined' && findForeignChange(request, fix);
+  return foreign ? declineFix(request, new Obstacle('otherFiles', foreign)) : fix;
+}
 
 /** The best fix, then other ways to write the lock, such as `withLock`. */
 export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[] {
@@ -62,12 +67,13 @@ export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[]
   const others = runPlan(request, () =>
     listAlternatives(request).map((candidate) => assess(request, candidate, options)),
   );
-  return [best, ...others.flatMap((one) => (one && !(one instanceof Obstacle) ? one.fix : []))];
+  const fixes = others.flatMap((one) => (one && !(one instanceof Obstacle) ? one.fix : []));
+  return [best, ...fixes.filter((fix) => keepToFile(request, fix, options) === fix)];
 }
 
 /** For a package that lacks the runtime: the best fix that imports it all the same. It edits only the reported file. */
 export function planWithRuntime(request: FixRequest): Fix {
-  const options = { singleFile: true, ignoresOthers: true };
+  const options = { keepsTests: true, ignoresOthers: true };
   const { fix } = runPlan(request, () => withRuntimeOffered(() => chooseFix(request, options)));
   return fix.kind === 'declined'
     ? fix
@@ -79,7 +85,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   let hasFaithful = false;
   let inTheWay: Text | undefined;
   const refusalsByRank: (Obstacle | undefined)[] = [];
-  const { caller, fallbackCaller, singleFile } = options;
+  const { caller, fallbackCaller } = options;
   for (const [strategy, draft] of candidatesFor({ ...request, caller, fallbackCaller })) {
     if (draft instanceof Obstacle)
       publishStage('match', () => ({ strategy, reason: draft.reason, at: draft.at }));
@@ -97,7 +103,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     // A rewrite may add a finding by dropping a check, which a draft that only narrows the command keeps.
     if (hasFaithful && !(isDraft(draft) && expects(draft, 'narrows'))) continue;
     if (unsafe && !mayImprove(request, draft, unsafe.draft)) continue;
-    const result = assess({ ...request, singleFile, caller: caller ?? fallbackCaller }, draft, options);
+    const result = assess({ ...request, caller: caller ?? fallbackCaller }, draft, options);
     if (result && result !== draft)
       publishStage('verify', () =>
         result instanceof Obstacle ? result : [result.fix.kind, ...result.fix.changes.map(({ en }) => en)],
@@ -122,8 +128,8 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   return { fix: declineFix(request, obstacle), draft: null };
 }
 
-const suitsOffer = (request: FixRequest, draft: Draft): boolean =>
-  !!draft.importsRuntime?.length && !findForeignChange(request, draft, request.file.path);
+const suitsOffer = ({ file }: FixRequest, { importsRuntime, edits }: Draft): boolean =>
+  !!importsRuntime?.length && edits.every(({ path = file.path }) => path === file.path);
 
 /** Users see the first refusal of the lowest rank. The strategy is null outside JavaScript, and if none is tried. */
 function rankRefusal(strategy: StrategyName | null, { reason }: Obstacle): 0 | 1 | 2 {
@@ -170,13 +176,7 @@ function assess(
   options: PlanOptions,
 ): Assessment | Obstacle | null {
   if (!isDraft(candidate)) return candidate;
-  const { verify = true, singleFile, keepsTests, ignoresOthers, stepIn = request.file.path } = options;
-  const foreign = singleFile && findForeignChange(request, candidate, stepIn);
-  if (foreign)
-    return (
-      catchObstacle(() => assessFirstStep(request, candidate, stepIn, verify, askOthers({ verify }))) ??
-      new Obstacle(candidate.caveats?.length ? 'callersToken' : 'otherFiles', foreign)
-    );
+  const { verify = true, singleFile, keepsTests, ignoresOthers } = options;
   return catchObstacle(() => {
     const own = assessDraft(request, candidate, verify, !singleFile && !keepsTests);
     return ignoresOthers ? own : assessWholeLock(request, candidate, own, askOthers(options));
@@ -199,7 +199,9 @@ const askOthers =
     };
     const plan = (): boolean => {
       const request = findTokenFinding(other);
-      return !!request && withOwnPlanBudget(() => chooseFix(request, options)).fix.kind === 'safe';
+      if (!request) return false;
+      const { fix } = withOwnPlanBudget(() => chooseFix(request, options));
+      return keepToFile(request, fix, options).kind === 'safe';
     };
     const answers = answersOf(other.file.project.generation())(other.call);
     return getOrInsert(answers, JSON.stringify(options), () => lazy(plan))();

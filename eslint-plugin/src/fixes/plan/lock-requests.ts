@@ -10,10 +10,11 @@ import {
 import type { FileLock } from '../../locks/index.ts';
 import type { RacingRun } from '../../project/description/racing-runs.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
-import { findFile } from '../../semantic/sources.ts';
+import { findFile, spanOf } from '../../semantic/sources.ts';
 import { distinct } from '../../support/groups.ts';
 import { once } from '../../support/once.ts';
-import type { Node } from '../../support/types.ts';
+import { overlaps } from '../../support/spans.ts';
+import type { Node, Span } from '../../support/types.ts';
 import type { FixRequest } from '../request.ts';
 import { listFixRequests } from './token-first.ts';
 
@@ -43,6 +44,10 @@ export const listLockRequests = once((file: OpenFile): LockRequest[] => {
   );
   return distinct(requests, ({ call, keyState }) => `${call.range.join()} ${keyState.pattern}`);
 });
+
+/** The request that acquires at this place, if it still races. */
+export const findRacingRequest = (file: OpenFile, acquire: Span): LockRequest | undefined =>
+  listLockRequests(file).find(({ call, races }) => races && overlaps(acquire, spanOf(call)));
 
 /** Undefined for a helper's own run, and for a key that a later request releases. */
 export const requestOfRun = ({ file, sighting: { keyState } }: RacingRun): LockRequest | undefined =>

@@ -88,16 +88,13 @@ export function isOfPrecaution(
 
 /** A new finding fails a check that has passed with a baseline. One does not count if the next safe fix removes it. */
 export function findAddedFinding(
-  { file, lock, singleFile }: Pick<FixRequest, 'file' | 'lock' | 'singleFile'>,
+  { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
   verifiers: readonly FixVerifier[],
 ): Caveat[] {
   const mayWarn = (site: Node): boolean => {
     const old = lock && findOldRelease(site, file, lock);
     const inHolders = old && catchObstacle(() => warnInHolders(old, file, lock));
-    if (inHolders)
-      return (
-        isDraft(inHolders) && (!singleFile || new Set(inHolders.edits.map(({ path }) => path)).size === 1)
-      );
+    if (inHolders) return isDraft(inHolders);
     const offset = Math.ceil(site.range[0]);
     // The lock does not list a script that only runs once it gets a token.
     const commands = spanBeforeFix(site)?.path === file.path ? file.facts().commands : [];

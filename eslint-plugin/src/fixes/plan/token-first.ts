@@ -15,12 +15,7 @@ const FIRST_STEPS: Partial<Record<Reason, { readonly defects: readonly Defect[];
     notPlainAcquire: { defects: ['nonAtomicExpiry'], change: 'expiryFirst' },
   };
 
-/** @param singleFile true if only the reported file may be edited */
-export function planTokenFirst(
-  request: FixRequest,
-  plan: (request: FixRequest) => Fix,
-  singleFile = false,
-): Fix {
+export function planTokenFirst(request: FixRequest, plan: (request: FixRequest) => Fix): Fix {
   const own = plan(request);
   const step = own.kind === 'declined' && FIRST_STEPS[own.reason];
   if (!step) return own;
@@ -28,7 +23,6 @@ export function planTokenFirst(
   const calls = request.lock?.commands.flatMap(({ command }) => command.callStack) ?? [];
   for (const first of listFixRequests(request.file, calls, step.defects)) {
     const isOwnFile = first.file === request.file;
-    if (singleFile && !isOwnFile) break;
     const fix = plan(first);
     if (fix.kind === 'declined') {
       // A reason names its line relative to the file of its own finding.

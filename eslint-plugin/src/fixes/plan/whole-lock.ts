@@ -34,8 +34,7 @@ export function assessWholeLock(
   if (!draft.tokenRoutes) return own;
   const others = listOtherRequests(request, draft);
   const otherRequests = others.map(({ call }) => spanOf(call));
-  const fix =
-    request.singleFile || others.length === 0 ? own.fix : { ...own.fix, footprint: undefined, otherRequests };
+  const fix = others.length === 0 ? own.fix : { ...own.fix, footprint: undefined, otherRequests };
   if (fix.kind === 'unsafe') return { ...own, fix };
   const sharesHelper = ({ keyState }: LockRequest): boolean =>
     !!draft.moved?.lock.commands.some(({ command }) => command.site === keyState.acquire.site);
@@ -87,11 +86,8 @@ function listOtherRequests({ file }: FixRequest, draft: Draft): LockRequest[] {
 }
 
 /** For the fix that is announced at a helper: a caller that will keep the helper's finding. */
-function findKeptCaller(
-  { file, node, cause, caller, singleFile }: FixRequest,
-  hasSafeFix: HasSafeFix,
-): Node | undefined {
-  if (singleFile || (cause ?? caller)) return undefined;
+function findKeptCaller({ file, node, cause, caller }: FixRequest, hasSafeFix: HasSafeFix): Node | undefined {
+  if (cause ?? caller) return undefined;
   let asked = 0;
   for (const run of listRacingRuns(file, node)) {
     const other = requestOfRun(run);

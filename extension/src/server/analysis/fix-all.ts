@@ -53,8 +53,7 @@ export async function fixWithinFile(
     // A fix that was just applied may have removed the obstacle.
     if (text === before && declined.has(fingerprint)) return null;
     const fix = await project.planFix(finding, { ...options, singleFile: true });
-    // Widening a helper repairs no lock until its callers change too.
-    if (fix.kind === 'safe' && fix.id !== 'acceptToken') return fix;
+    if (fix.kind === 'safe') return fix;
     declined.add(fingerprint);
     return null;
   });

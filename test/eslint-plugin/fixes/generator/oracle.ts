@@ -8,7 +8,7 @@ import * as lockproof from 'lockproof';
 import { LOST_CHANNEL } from 'lockproof/events';
 import { vi } from 'vitest';
 import { requireOwnProcess } from '../../../support/own-process.ts';
-import type { Files, Fixed, FixOptions } from '../fix-project.ts';
+import type { Files, Fixed } from '../fix-project.ts';
 import { toCommonJs, type Traits } from './programs.ts';
 
 interface Reader {
@@ -106,15 +106,12 @@ class Program {
   }
 
   /** What a request does while another process holds the lock. */
-  async observeRefusal(): Promise<{ losses: number; readsKey: boolean }> {
+  async observeRefusal(): Promise<{ losses: number }> {
     await this.redis.flushall();
     await this.redis.set(KEY, JSON.stringify('another process'), 'EX', 300);
     this.losses = 0;
-    const spies = this.readers.map((client) => vi.spyOn(client, 'get'));
     await this.run(() => Promise.resolve('entered'));
-    const readsKey = spies.some(({ mock }) => mock.calls.length > 0);
-    for (const spy of spies) spy.mockRestore();
-    return { losses: this.losses, readsKey };
+    return { losses: this.losses };
   }
 
   /** Starts a request, and returns a function that lets its work end. */
@@ -129,7 +126,7 @@ class Program {
   }
 
   /** A and B outlive their leases; C holds the lock while they finish. */
-  async race(recordsLoss: boolean): Promise<void> {
+  async race(): Promise<void> {
     const late: Work[] = [];
     for (let count = 0; count < 2; count++) {
       await this.redis.flushall();
@@ -143,7 +140,7 @@ class Program {
       this.losses = 0;
       const result = await finish();
       deepStrictEqual(await this.listKeys(), [`${KEY} 5 min`], "a late request changed C's lock");
-      ok(!recordsLoss || this.losses > 0 || String(result).includes('lost'), 'a lost lease was not recorded');
+      ok(this.losses > 0 || String(result).includes('lost'), 'a lost lease was not recorded');
     }
     deepStrictEqual([await finishC(), await this.listKeys()], ['done', []], 'C could not release');
   }
@@ -173,7 +170,6 @@ export async function checkFixes(
   before: Files,
   { files, applied, left }: Omit<Fixed, 'found'>,
   clients: Clients,
-  { singleFile }: FixOptions = {},
 ): Promise<void> {
   if (applied.length === 0 && left.length > 0) return;
   const original = new Program(before, clients);
@@ -192,8 +188,7 @@ export async function checkFixes(
     if (applied.every(({ fix }) => fix.kind === 'safe'))
       ok(refusal.losses <= usual.losses, 'a refused request recorded a loss');
     if (left.length > 0) return;
-    // A late holder looks like a refused request to a check that both reach, and ESLint cannot stop the latter in another file.
-    await fixed.race(!(singleFile && refusal.readsKey));
+    await fixed.race();
     await fixed.raceAfterRead();
   } finally {
     unsubscribe(LOST_CHANNEL, fixed.countLoss);

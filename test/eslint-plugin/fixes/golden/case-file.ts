@@ -13,13 +13,11 @@ export interface GoldenCase {
   readonly files: Files;
   readonly outcome: Outcome;
   readonly options: FixOptions;
-  /** True if fixing one file at a time has to end with the same files. */
-  readonly isSameInSteps: boolean;
   /** Local names that the result rightly depends on. */
   readonly keepNames: readonly string[];
 }
 
-const FIELDS = ['expect', 'apply', 'only', 'host', 'keep-names', 'line-ends'] as const;
+const FIELDS = ['expect', 'apply', 'only', 'keep-names', 'line-ends'] as const;
 type Field = (typeof FIELDS)[number];
 
 export function readCase(text: string): GoldenCase {
@@ -29,7 +27,6 @@ export function readCase(text: string): GoldenCase {
   const choose = <T extends string>(field: Field, choices: readonly T[], fallback?: T): T =>
     oneOf(fields.get(field) ?? fallback, choices, field);
   const lineEnd = choose('line-ends', ['lf', 'crlf'], 'lf') === 'lf' ? '\n' : '\r\n';
-  const host = choose('host', ['check', 'eslint', 'both'], 'check');
   const files = parts.flatMap((name, index) =>
     index % 2 === 0 ? [[name, parts[index + 1]?.replaceAll('\n', lineEnd) ?? ''] as const] : [],
   );
@@ -40,9 +37,7 @@ export function readCase(text: string): GoldenCase {
     options: {
       apply: choose('apply', ['safe', 'unsafe', 'alternative'], 'safe'),
       only: fields.get('only')?.split(' '),
-      singleFile: host === 'eslint',
     },
-    isSameInSteps: host === 'both',
     keepNames: fields.get('keep-names')?.split(' ') ?? [],
   };
 }

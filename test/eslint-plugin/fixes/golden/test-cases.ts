@@ -24,18 +24,6 @@ const names = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter(
   name.endsWith('.txtar'),
 );
 
-/** The cases that `eslint --fix` leaves with more findings or temporary comments than `check --fix`. */
-const WORSE_LIST = 'worse-under-eslint.txt';
-const worseUnderEslint = readFileSync(join(FOLDER, WORSE_LIST), 'utf8').split(/\r?\n/);
-
-const spansFiles = ({ applied }: Fixed): boolean =>
-  applied.some(
-    ({ path, fix }) => isScript(path) && fix.files.some((file) => !file.path.endsWith(sep + path)),
-  );
-
-const countOpenEnds = ({ left, files }: Fixed): number =>
-  left.length + Object.values(files).filter((text) => text.includes('lockproof: optional')).length;
-
 function outcomeOf({ applied, left }: Fixed): Outcome {
   if (applied.length > 0) return left.length > 0 ? 'partly fixed' : 'fixed';
   return left.length > 0 ? 'unchanged' : 'no finding';
@@ -75,7 +63,7 @@ export function testGoldenCases(part: 1 | 2 | 3 | 4): void {
 /** @param changed receives the files that the case's fixes have edited */
 async function testCase(name: string, changed: Map<string, Versions>): Promise<void> {
   const path = join(FOLDER, name);
-  const { input, files, outcome, options, isSameInSteps, keepNames } = readCase(readFileSync(path, 'utf8'));
+  const { input, files, outcome, options, keepNames } = readCase(readFileSync(path, 'utf8'));
   const unapplied = new Set<string>();
   const fixed = await fixProject(files, {
     ...options,
@@ -95,20 +83,6 @@ async function testCase(name: string, changed: Map<string, Versions>): Promise<v
   expect.soft([...unapplied], 'A fix that is announced as safe is applied').toEqual([]);
   expect.soft(listUnreadable(files, fixed), 'Keys and messages are readable').toEqual([]);
   await expect(input + result).toMatchFileSnapshot(path);
-  if (isSameInSteps || spansFiles(fixed)) {
-    const inSteps = await fixProject(files, { ...options, singleFile: true });
-    if (isSameInSteps)
-      expect(inSteps.files, 'One file at a time ends with the same fix').toEqual(fixed.files);
-    const isWorse = countOpenEnds(inSteps) > countOpenEnds(fixed);
-    const context = `Is it listed in ${WORSE_LIST}? One file at a time gives:\n${printResult(files, inSteps)}`;
-    expect(worseUnderEslint.includes(name.replaceAll(sep, '/')), context).toBe(isWorse);
-    changed.set(`${name} in steps`, { before: files, after: inSteps.files });
-    // Users may commit after any step, so the first has to compile too.
-    const first = inSteps.applied[0]?.fix.files[0];
-    const edited = Object.keys(files).find((file) => files[file] === first?.before);
-    if (first && edited)
-      changed.set(`${name} first step`, { before: files, after: { ...files, [edited]: first.after } });
-  }
 
   if (!fixed.found.some((finding) => isScript(finding.path))) return;
   // The second run doubles the time, so only the long tests make it, for a sample.

@@ -29,13 +29,7 @@ export function* listRenewals(request: FixRequest): Generator<Candidate> {
   const { file, messageId, node } = request;
   if (messageId !== 'unrenewedLease' && messageId !== 'uncheckedWrite') return;
   const section = findWorkSection(request);
-  const draft = (editsOtherFiles: boolean): Draft | Obstacle =>
-    catchObstacle(() => draftRenewal(file, section ?? decline('workNotInTry', node), editsOtherFiles));
-  const best = draft(true);
-  yield best;
-  // ESLint cannot edit the callbacks in other files.
-  if (!(best instanceof Obstacle) && best.edits.some(({ path = file.path }) => path !== file.path))
-    yield draft(false);
+  yield catchObstacle(() => draftRenewal(file, section ?? decline('workNotInTry', node)));
 }
 
 /** `withLock` ends the finding of a lock that does not renew, so for that finding it has to check every write. */
@@ -56,10 +50,10 @@ function findWorkSection({ file, lock, finding, node }: FixRequest): WorkSection
   return listUnreportedSections(file.locks()).find(({ acquire }) => acquire === node) ?? null;
 }
 
-function draftRenewal(file: OpenFile, section: WorkSection, editsOtherFiles: boolean): Draft {
+function draftRenewal(file: OpenFile, section: WorkSection): Draft {
   const { key, renewal } = section;
   if (!renewal) assertRenewable(section);
-  const checks = matchChecks(section, { editsOtherFiles });
+  const checks = matchChecks(section, { editsOtherFiles: true });
   const draft = renewal ? addChecks(section, checks) : startRenewal(file, section, checks);
   const started: Caveat[] = renewal ? [] : [{ change: 'keepsLease' }, { change: 'limitsHold' }];
   return {

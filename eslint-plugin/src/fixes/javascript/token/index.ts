@@ -43,7 +43,6 @@ import { assertRaceRemoved, listCaveats, listLastingFallbacks } from './caveats.
 import { findRefusal } from './early-refusal.ts';
 import { carryInLease, isValuePrivate, matchInlineLock, type InlineLock } from './lease.ts';
 import { declineIfAcquirer } from './move/callers.ts';
-import { draftFirstStep } from './move/first-step.ts';
 import { planMove } from './move/index.ts';
 import { listSignatureChanges } from './move/match.ts';
 import { listMovedCalls } from './move/single.ts';
@@ -156,10 +155,7 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
       moved: asMoved(request),
       notes: [...(written.notes ?? []), ...listLastingFallbacks(plan, request.route)],
     }),
-    ...(move && {
-      signatures: listSignatureChanges(move),
-      firstStep: (path: string) => draftFirstStep(lock, move, keepsRedisErrors, path),
-    }),
+    ...(move && { signatures: listSignatureChanges(move) }),
   };
   return releaseOnce(draft, sites, plan.names);
 }

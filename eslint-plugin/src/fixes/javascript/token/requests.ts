@@ -1,5 +1,5 @@
 /** Selects one request of a shared helper at a time, for a lock whose requests cannot all move. */
-import { compareKeys, isTokenDefect, listFaultyCommands, localSite, type Sighting } from 'lockproof-engine';
+import { compareKeys, isTokenDefect, listFaultyCommands, type Sighting } from 'lockproof-engine';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { describeFromUses } from '../../../project/description/lock.ts';
 import { listOtherUsesOfKey } from '../../../project/description/other-uses.ts';
@@ -19,7 +19,6 @@ import type { Node, Span } from '../../../support/types.ts';
 import { catchObstacle, Obstacle, type MovedRequest } from '../../plan/draft.ts';
 import type { FixRequest } from '../../request.ts';
 import type { SelectedLock } from './selection.ts';
-import { isBetweenSteps } from './tighten/marker.ts';
 import { closureOf, getOrInsert } from '../../../support/groups.ts';
 
 /** A request with the run that shows its race, and that verifies its fix. */
@@ -38,7 +37,7 @@ export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock
   // Any other request is inline, and moves as a whole lock.
   const isBehindCall = ({ inner, use }: Site): boolean =>
     !!inner || (use.wrappers.length > 0 && use.command.call === node);
-  for (const run of listRacingRuns(file, findRacingCall(reported), caller?.path)) {
+  for (const run of listRacingRuns(file, node, caller?.path)) {
     if ((caller && !makesCall(run, caller)) || isOfOtherLock(run, reported)) continue;
     if ([...listed.values()].some((earlier) => repeatsRequest(run, earlier))) continue;
     const known = selectionsOf(file.project.generation());
@@ -52,15 +51,6 @@ export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock
   }
   if (cause ?? caller) yield new Obstacle('noRequest');
 }
-
-/**
- * Between its steps, ESLint shows one finding in each caller, which has to carry the move. If that is about the GET and DEL in the
- * helper's fallback, the request is found by its acquire.
- */
-const findRacingCall = ({ node, cause, finding }: FixRequest): Node =>
-  cause && finding && isBetweenSteps(cause) && listFaultyCommands(finding).length === 0
-    ? localSite(finding.keyState.acquire)
-    : node;
 
 /** The findings of a helper and of its callers all ask for the same requests. They are kept until any file changes. */
 const selectionsOf = once(() => new WeakMap<Sighting, () => SelectedLock | null>());

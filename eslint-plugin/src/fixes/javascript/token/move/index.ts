@@ -14,7 +14,6 @@ import { inputOf } from '../../../../semantic/syntax/inputs.ts';
 import { outcomeAt } from '../../../../semantic/flow/reply-uses.ts';
 import { acceptsNull, mayHaveType } from '../../../../semantic/types/infer.ts';
 import { distinct } from '../../../../support/groups.ts';
-import type { Node } from '../../../../support/types.ts';
 import { catchObstacle, caveatAt, decline, Obstacle, type Caveat } from '../../../plan/draft.ts';
 import { hasTextValue } from '../../command/stored-value.ts';
 import { checkSignatures } from '../signature.ts';
@@ -22,11 +21,10 @@ import { isRandomId, isReturned } from '../plan.ts';
 import type { SelectedLock } from '../selection.ts';
 import { isInFallback, type Tightening } from '../tighten/match.ts';
 import { matchReordering } from '../tighten/reorder.ts';
-import { keepsCommand } from '../write.ts';
 import { climbToStarts, findNestedAcquire, requestOf } from './callers.ts';
 import { assertArgumentsStay, matchGivenWidening } from './ignored-token.ts';
 import { findInput, findOperand, findTokenRead, type InputFinder } from './inputs.ts';
-import { matchMove, type Move, type MovePolicy, type Step, type TokenSource } from './match.ts';
+import { matchMove, type Move, type MovePolicy, type Step } from './match.ts';
 import {
   findGivenInput,
   findPassedInput,
@@ -56,7 +54,7 @@ export function planMove(lock: SelectedLock): Move {
   return breaksSameTests ? move : last;
 }
 
-export function planWith(parameter: Parameter, lock: SelectedLock): Move {
+function planWith(parameter: Parameter, lock: SelectedLock): Move {
   const { sites: commands, request } = lock;
   const needs = describeNeeds(lock);
   const starts = new Map(request && matchStarts(request.sites, needs));
@@ -75,7 +73,7 @@ export function planWith(parameter: Parameter, lock: SelectedLock): Move {
       parameter === 'optional'
         ? matchWidening(fn, site, route, lock.search)
         : (matchGivenWidening(site) ?? matchRequiredWidening(fn, site, parameter === 'last')),
-    matchOperand: request ? matchSharedOperand : matchOptionalOperand,
+    ...(request && { matchOperand: matchSharedOperand }),
     entersExisting: !request,
   };
   const move = matchMove(starts, policy, helpers.toReversed());
@@ -89,7 +87,6 @@ export function planWith(parameter: Parameter, lock: SelectedLock): Move {
   const steps = move.steps.filter(
     ({ site }) => !tightenings.some(({ checks }) => isInFallback(site.call, checks)),
   );
-  if (parameter === 'optional') return { ...move, steps, deferred: tightenings };
   const doubts = checkSignatures([...move.widenings, ...tightenings], lock.search);
   const slot = matchSlot(usesAt(commands));
   return {
@@ -136,10 +133,6 @@ function helpersReturnToken({ sites, isUnique }: SelectedLock): boolean {
     .filter((root) => isAcquire(root) && root.helper)
     .every((root) => makesToken(root) && reachesRequests(root));
 }
-
-/** The old value of a command stays as the fallback of an optional token. */
-const matchOptionalOperand = ({ use }: Site, from: TokenSource): Node | null =>
-  from.kind === 'widening' && !from.isRequired && keepsCommand(use) ? use.value : null;
 
 /** A helper may return the value that the token replaces, and its callers may take that for the lock's token. */
 const listReturnedValues = ({ steps }: Move): Caveat[] =>

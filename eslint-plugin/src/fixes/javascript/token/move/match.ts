@@ -42,8 +42,6 @@ export interface Move {
   readonly widenings: readonly Widening[];
   /** The optional inputs that every caller fills from now on. */
   readonly tightenings?: readonly (Reordering | Tightening)[];
-  /** The inputs that would be among those, if some callers did not have to move later. */
-  readonly deferred?: readonly Tightening[];
   /** The releases that a refused request would send too. */
   readonly refused?: readonly RefusedCaller[];
   /** True if the token goes into a field that the stored record has for it. */

@@ -53,7 +53,7 @@ import { OPTION, type Widening } from './widening.ts';
 export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPlan {
   const plan = new TokenPlan();
   if (move.steps.some(({ site }) => site.inner ?? site.partners.length === 0)) plan.move = move;
-  const { steps, widenings, tightenings = [], deferred = [], refused = [], doubts = [] } = move;
+  const { steps, widenings, tightenings = [], refused = [], doubts = [] } = move;
   const nameToken = createNamer(plan, move, leavesOldValue);
   // The requests choose their names first, so that a helper inside one does not hide it.
   for (const { from } of steps) if (from.kind !== 'widening') nameToken(from);
@@ -72,7 +72,6 @@ export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPla
     ...tightenings.flatMap((one) =>
       'position' in one ? writeReordering(one, tokens) : writeTightening(one),
     ),
-    ...deferred.flatMap(({ fn, name }) => addMarker(fn, name)),
   );
   plan.edits.push(
     ...tag({ kind: 'passToken', sites: steps.flatMap(({ site }) => (site.inner ? site : [])) }, edits),
@@ -137,12 +136,9 @@ function referTo({ site: { use, call }, from }: Step, token: string, move: Move)
       ...stringRef(token, isNullable(from, move)),
       isOptional: from.kind === 'widening' && !from.isRequired,
     };
-  const isAmong = (inputs: readonly Input[] = []): boolean => inputs.some((one) => isSameInput(one, from));
   const value = use.value && readsToken(use.value, from) ? use.value : null;
   const ref = existingRef(value ?? from.read ?? call, call);
-  return isAmong(move.tightenings) || isAmong(move.deferred)
-    ? { ...stringRef(ref.text), isOptional: !value && isAmong(move.deferred) }
-    : ref;
+  return move.tightenings?.some((one) => isSameInput(one, from)) ? stringRef(ref.text) : ref;
 }
 
 function writeOperand(operand: Node, token: string, from: TokenSource, { steps }: Move): DraftEdit[] {

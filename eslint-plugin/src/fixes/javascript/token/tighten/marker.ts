@@ -7,18 +7,15 @@
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { directivesIn } from '../../../../frontends/parse/observed.ts';
-import { functionsAround } from '../../../../semantic/syntax/ast.ts';
 import { inputOf, type Input } from '../../../../semantic/syntax/inputs.ts';
 import { commandsIn, nodesIn, sourceOf } from '../../../../semantic/sources.ts';
 import { servesData } from '../../../../semantic/strings/passed-keys.ts';
-import type { FunctionNode, Node, Program, TSESTree } from '../../../../support/types.ts';
+import type { FunctionNode, Program, TSESTree } from '../../../../support/types.ts';
 import type { DraftEdit } from '../../../plan/draft.ts';
 import { declarationOf, dropComments } from '../../text/comments.ts';
 import { insertBefore, removeLines } from '../../text/edits.ts';
 
 const MARKER = /^\s*lockproof:\s*optional\s+([\w$]+)/;
-const REMARK = '(until every caller passes one)';
-const REMARK_OF_STEP = '(run eslint --fix again to finish)';
 
 const findMarker = (fn: FunctionNode): TSESTree.Comment | undefined =>
   sourceOf(fn)
@@ -43,17 +40,7 @@ export const listMarkedInputs = (program: Program): Input[] =>
 export const addMarker = (fn: FunctionNode, name: string): DraftEdit[] =>
   findMarker(fn) || commandsIn(fn).some(({ keys }) => keys.some(servesData))
     ? []
-    : [insertBefore(declarationOf(fn), `// lockproof: optional ${name} ${REMARK}`)];
-
-/** The first of ESLint's steps says that the others will follow. */
-export const markAsStep = <Edit extends DraftEdit>(edit: Edit): Edit => ({
-  ...edit,
-  text: edit.text.replace(REMARK, REMARK_OF_STEP),
-});
-
-/** True in a helper that ESLint has begun to fix, after showing that all of its callers can follow. */
-export const isBetweenSteps = (node: Node): boolean =>
-  functionsAround(node).some((fn) => findMarker(fn)?.value.includes(REMARK_OF_STEP));
+    : [insertBefore(declarationOf(fn), `// lockproof: optional ${name} (until every caller passes one)`)];
 
 export function removeMarker(fn: FunctionNode): DraftEdit[] {
   const marker = findMarker(fn);
