@@ -14,7 +14,7 @@ import { nodesIn } from '../../../semantic/sources.ts';
 import { functionOf } from '../../../semantic/syntax/ast.ts';
 import { hasType } from '../../../semantic/types/infer.ts';
 import type { Node } from '../../../support/types.ts';
-import { isNeverEmpty, readsClockOrChance } from '../token/plan.ts';
+import { isNeverEmpty, readsClockOrChance } from '../../../semantic/strings/generated.ts';
 
 /** True if there is an acquire, and each is shown to store a string or a number that its own request has made. */
 export function storesFreshText(sites: readonly Site[]): boolean {

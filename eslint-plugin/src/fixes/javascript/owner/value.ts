@@ -24,7 +24,7 @@ import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semant
 import type { Node } from '../../../support/types.ts';
 import { convertedBy } from '../command/operands.ts';
 import { namesSameAt } from '../text/names.ts';
-import { readsClockOrChance } from '../token/plan.ts';
+import { readsClockOrChance } from '../../../semantic/strings/generated.ts';
 import { isGivenAsOwner } from './origin.ts';
 
 export interface Owner {

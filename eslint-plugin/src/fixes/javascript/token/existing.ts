@@ -25,7 +25,8 @@ import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.ts'
 import type { Node } from '../../../support/types.ts';
 import { existingRef, type TokenRef } from '../command/token-ref.ts';
 import { replace } from '../text/edits.ts';
-import { isNeverEmpty, joinToken, TokenPlan, writeToken } from './plan.ts';
+import { isNeverEmpty } from '../../../semantic/strings/generated.ts';
+import { joinToken, TokenPlan, writeToken } from './plan.ts';
 import type { SelectedLock } from './selection.ts';
 import { findSeparator } from './split-readers.ts';
 import { caveatAt, tag } from '../../plan/draft.ts';

@@ -11,13 +11,14 @@ import {
   objectProperty,
   unwrap,
 } from '../../../semantic/syntax/ast.ts';
-import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/effects/built-ins.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
 import { valuesOf } from '../../../semantic/resolution/definitions.ts';
 import { resultsOf } from '../../../semantic/syntax/functions.ts';
 import { isPure } from '../../../semantic/effects/purity.ts';
-import { hasNodeOfType, nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
 import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.ts';
 import { isConcatenation } from '../../../semantic/flow/trace.ts';
+import { readsClockOrChance } from '../../../semantic/strings/generated.ts';
 import { hasType, mayHaveType } from '../../../semantic/types/infer.ts';
 import { soleValueOf } from '../../../semantic/resolution/values.ts';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
@@ -122,15 +123,6 @@ export function labelToken(value: Node, key: Node, random: string): string {
   return labels.length === 0 || isTime || mayHaveType(value, 'bytes') ? random : joinToken(value, random);
 }
 
-/** True for `Date.now()` and `randomUUID()`: built-in calls that yield a new value each time. */
-export function readsClockOrChance(node: Node): boolean {
-  if (node.type === 'NewExpression') return qualifiedNameOf(node.callee) === 'Date';
-  const name = node.type === 'CallExpression' && resultOfBuiltIn(node) && qualifiedNameOf(node.callee);
-  return (
-    !!name && name !== 'os.hostname' && (node.arguments.length === 0 || /^(?:crypto|nanoid)\./.test(name))
-  );
-}
-
 export function joinToken(value: Node, random: string, separator = ':'): string {
   const node = unwrap(value);
   const converted = node.type === 'CallExpression' ? convertedBy(node) : null;
@@ -167,18 +159,6 @@ export function isReturned(value: Node): boolean {
       read !== value &&
       resultsOf(fn).some((result) => contains(result, read)) &&
       read.parent?.type !== 'CallExpression',
-  );
-}
-
-/** True for a text with a fixed part, and for a value that is made from the clock or by chance on every path. */
-export function isNeverEmpty(value: Node): boolean {
-  const node = unwrap(value);
-  if (node.type === 'Literal') return !!node.value;
-  if (isConcatenation(node) && evaluateString(value).some((part) => 'text' in part && part.text !== ''))
-    return true;
-  return (
-    nodesIn(value).some(readsClockOrChance) &&
-    !hasNodeOfType(value, 'ConditionalExpression', 'LogicalExpression')
   );
 }
 

@@ -35,7 +35,7 @@ import { closureOf } from '../../../support/groups.ts';
 import { lazy } from '../../../support/once.ts';
 import type { Node } from '../../../support/types.ts';
 import { hasTextValue } from '../command/stored-value.ts';
-import { readsClockOrChance } from './plan.ts';
+import { readsClockOrChance } from '../../../semantic/strings/generated.ts';
 import type { SelectedRequest } from './requests.ts';
 
 export interface SelectedLock extends LockDescription {

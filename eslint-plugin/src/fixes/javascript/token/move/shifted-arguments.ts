@@ -10,7 +10,7 @@ import { hasType, mayHaveType } from '../../../../semantic/types/infer.ts';
 import { resolve } from '../../../../semantic/resolution/values.ts';
 import { nodesIn, textOf } from '../../../../semantic/sources.ts';
 import { caveatAt, type Caveat } from '../../../plan/draft.ts';
-import { readsClockOrChance } from '../plan.ts';
+import { readsClockOrChance } from '../../../../semantic/strings/generated.ts';
 import type { Step } from './match.ts';
 
 /**

@@ -17,7 +17,7 @@ import type { FixRequest } from '../../../request.ts';
 import { findUnseenCaller } from '../signature.ts';
 import { findOtherDeclaration } from '../../../../project/description/premises/dependents.ts';
 import { onlyHandlesStub } from '../../../../project/description/tests/stubs.ts';
-import { isNeverEmpty } from '../plan.ts';
+import { isNeverEmpty } from '../../../../semantic/strings/generated.ts';
 import { findMarkedInput, listMarkedInputs } from './marker.ts';
 import { isInFallback, matchTightening, type Tightening } from './match.ts';
 import { matchReordering, writeReordering } from './reorder.ts';
