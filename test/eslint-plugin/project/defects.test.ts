@@ -112,11 +112,9 @@ test('a lock that only `strict` would report names the rule', async () => {
   if (!(await work())) await redis.del('report:lock:' + id);
 }`;
   const { locks } = await analyze({ 'a.js': text });
-  expect(locks.flatMap(({ gaps }) => gaps.map(({ message }) => message))).toEqual(
-    expect.arrayContaining(
-      ['`require-release`', '`no-blind-release`'].map((rule) => expect.stringContaining(rule)),
-    ),
-  );
+  const messages = locks.flatMap(({ gaps }) => gaps.map(({ message }) => message));
+  expect(messages).toContainEqual(expect.stringContaining('`require-release`'));
+  expect(messages).toContainEqual(expect.stringContaining('`no-blind-release`'));
 });
 
 test("`strict`'s advice on a token leaves a confirmed lock decided", async () => {
