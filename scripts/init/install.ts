@@ -36,7 +36,7 @@ export async function installTarballs(target: Target, packed: Tarballs, options:
   const { texts } = options;
   const former = workspace.flatMap(listTarballs);
   const restorePackages = rememberPackages(target, options);
-  const changes = new Changes();
+  const changes = new Changes(texts);
   const folders = rankFolders(target);
   const newFolders = folders.map((name) => join(root, name)).filter((path) => !existsSync(path));
   const place = async (source: string): Promise<string> =>

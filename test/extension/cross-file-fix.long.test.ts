@@ -82,7 +82,7 @@ it('edits no closed file that the editor would decode wrongly', async () => {
   const { open, folder } = createWorkspace(server, { 'mutex.js': MUTEX });
   writeFileSync(join(folder, 'backup.js'), `// größer\n${mutexCaller('backup')}`, 'latin1');
   const [action] = await actionsAtRelease(await open('mutex.js'));
-  expect(action?.title).toContain('backup.js is not UTF-8');
+  expect(action?.title).toMatch(/is not UTF-8.*backup\.js/);
   expect(action?.edit).toBeUndefined();
 });
 

@@ -31,7 +31,7 @@ export type { CommentFault } from './comment-faults.ts';
 export type { CompletionOptions } from './complete-fix.ts';
 export { compareUrgency, groupDefects, joinByRepair, splitByFault, type Defect } from './defects.ts';
 export { leavesDecision, type Repair, type RepairStep } from '../fixes/repairs/index.ts';
-export { decode, encode, type FileContent, type FileEncoding } from '../workspace/encoding.ts';
+export type { FileContent } from '../workspace/encoding.ts';
 export { CancelledError, ConfigError, ParseError } from '../workspace/errors.ts';
 export { foldersAbove } from '../workspace/files.ts';
 export {

@@ -147,6 +147,10 @@ export const REASONS = {
     en: 'the finding is no longer reported',
     zh: '这个问题已不再被报告',
   },
+  notUtf8: {
+    en: 'the file is not UTF-8, so a fix could damage it: save it as UTF-8',
+    zh: '文件不是 UTF-8 编码，自动修复可能损坏它：请将它另存为 UTF-8',
+  },
   onTimer: {
     en: 'an error thrown in a timer would not reach the work: set a flag there, and test it before each step of the work',
     zh: '定时器里抛出的错误无法传给业务代码：请在那里设置标志，并在工作的每一步之前检查它',

@@ -28,7 +28,7 @@ export interface SourceFile extends ParsedFile {
 export interface Sources {
   /** Ignores the prefilter. Null if the file cannot be read or parsed. */
   readonly parse: (path: string) => SourceFile | null;
-  readonly files: Pick<FileStore, 'exists' | 'listFolder' | 'readText'>;
+  readonly files: Pick<FileStore, 'exists' | 'isUtf8' | 'listFolder' | 'readText'>;
   readonly textOf: (path: string) => string | null;
   readonly resolve: (from: string, specifier: string) => string | null;
   /** The project's files that a script imports, read from its text. */

@@ -1,8 +1,10 @@
 /** `lockproof.config.json`, and how it combines with a preset and with ESLint's configuration. */
 import { dirname, resolve } from 'node:path';
 import type { Preset } from './settings.ts';
+import { NOT_UTF8 } from './encoding.ts';
 import { ConfigError } from './errors.ts';
 import { isObject, parseJsonc } from './json.ts';
+import type { FileStore } from './store.ts';
 import { validate, type Schema } from './validate.ts';
 import { compilePatterns } from './walk.ts';
 
@@ -33,9 +35,9 @@ export const NO_CONFIG: ProjectConfig = {
   baseline: null,
 };
 
-/** @param text null if the file cannot be read */
-export function readConfig(path: string, text: string | null, schema: Schema): ProjectConfig {
-  const json = parseConfig(path, text);
+/** @throws ConfigError */
+export function readConfig(store: FileStore, path: string, schema: Schema): ProjectConfig {
+  const json = parseConfig(store, path);
   if (!isObject(json))
     throw new ConfigError(path, { en: 'the file must hold a JSON object', zh: '文件内容必须是 JSON 对象' });
   const [violation] = validate(json, schema);
@@ -52,8 +54,20 @@ export function readConfig(path: string, text: string | null, schema: Schema): P
   };
 }
 
-function parseConfig(path: string, text: string | null): unknown {
-  if (text === null) throw new ConfigError(path, { en: 'the file cannot be read', zh: '无法读取该文件' });
+function parseConfig(store: FileStore, path: string): unknown {
+  const content = store.readConfiguration(path);
+  if ('failure' in content)
+    throw new ConfigError(
+      path,
+      content.failure === 'encoding' ? NOT_UTF8 : { en: 'the file cannot be read', zh: '无法读取该文件' },
+    );
+  const json = parseText(path, content.text);
+  // A comment may be in any encoding, but a key or a path with lost characters would match nothing.
+  if (!content.isUtf8 && JSON.stringify(json).includes('\uFFFD')) throw new ConfigError(path, NOT_UTF8);
+  return json;
+}
+
+function parseText(path: string, text: string): unknown {
   try {
     return parseJsonc(text);
   } catch (error) {

@@ -1,64 +1,31 @@
-/** Decodes source files so that encoding the text again restores every byte. */
-import { isAscii, isUtf8, transcode } from 'node:buffer';
+/** Turns the bytes of a file into text. Only a UTF-8 file can be written back as it was, so no other gets a fix. */
+import { isUtf8 } from 'node:buffer';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+import type { Text } from '../support/text.ts';
 
-export interface FileEncoding {
-  /** `latin1` stands for any legacy encoding, such as GBK: its ASCII code is readable and its other bytes are preserved. */
-  readonly encoding: 'latin1' | 'utf8' | 'utf16be' | 'utf16le';
-  readonly hasBom: boolean;
-}
-
-export interface FileContent extends FileEncoding {
-  /** Without the byte order mark. */
+export interface FileContent {
+  /** Without the byte order mark. Bytes of a legacy encoding such as GBK become U+FFFD, as they do when Node.js loads the file. */
   readonly text: string;
+  readonly isUtf8: boolean;
 }
 
-const BOM = '\uFEFF';
+/** UTF-32, and UTF-16 without a mark, come out with zeros between their characters. No lock would be found in that, so the file would pass. */
+const UNREADABLE = /^\0|^.{0,512}?(?:[\t-~]\0{1,3}){8}/s;
 
-export const stripBom = (text: string): string => (text.startsWith(BOM) ? text.slice(1) : text);
-
-/** Returns null for UTF-32 and for truncated UTF-16. */
-export function decode(bytes: Buffer): FileContent | null {
-  const encoding = detectEncoding(bytes);
-  if (encoding === null || (encoding.startsWith('utf16') && bytes.length % 2 === 1)) return null;
-  const text = toText(bytes, encoding);
-  return { text: stripBom(text), encoding, hasBom: text.startsWith(BOM) };
+/** Reads UTF-8, unless a byte order mark says UTF-16. Null if that gives no readable text. */
+export function decode(bytes: Uint8Array): FileContent | null {
+  const text = legacyHookDecode(bytes);
+  return UNREADABLE.test(text) ? null : { text, isUtf8: isUtf8(bytes) };
 }
 
-function toText(bytes: Buffer, encoding: FileEncoding['encoding']): string {
-  if (encoding === 'utf16be') return Buffer.from(bytes).swap16().toString('utf16le');
-  // V8 decodes UTF-8 byte by byte, which takes several times as long as either of these.
-  if (encoding === 'utf8')
-    return isAscii(bytes)
-      ? bytes.toString('latin1')
-      : transcode(bytes, 'utf8', 'utf16le').toString('utf16le');
-  return bytes.toString(encoding);
-}
+/** The same text in UTF-8, or the bytes themselves if their ASCII is readable already. No UTF-8 text starts with FE or FF. */
+export const toSearchable = (bytes: Buffer): Buffer =>
+  (bytes[0] ?? 0) < 0xfe ? bytes : Buffer.from(legacyHookDecode(bytes));
 
-export function encode(text: string, { encoding, hasBom }: FileEncoding): Uint8Array {
-  if (encoding === 'latin1' && /[\u0100-\uFFFF]/.test(text))
-    throw new RangeError(
-      "The text has characters that the file's encoding cannot store; convert the file to UTF-8",
-    );
-  const whole = hasBom ? BOM + text : text;
-  return encoding === 'utf16be' ? Buffer.from(whole, 'utf16le').swap16() : Buffer.from(whole, encoding);
-}
+/** For a file whose values have to be exact, and of which `decode` has lost some characters or all. */
+export const NOT_UTF8: Text = {
+  en: 'the file is not UTF-8: save it as UTF-8',
+  zh: '文件不是 UTF-8 编码：请将它另存为 UTF-8',
+};
 
-const SAMPLE_BYTES = 512;
-
-/** True for UTF-16 and UTF-32, in which an ASCII character has a zero byte. */
-export const isWide = (bytes: Buffer): boolean => bytes.subarray(0, SAMPLE_BYTES).includes(0);
-
-/** Source code is mostly ASCII, so a zero in every other byte reveals UTF-16 that has no byte order mark. */
-function detectEncoding(bytes: Buffer): FileEncoding['encoding'] | null {
-  const [a, b, c, d] = bytes;
-  if ((a === 0 && b === 0) || (c === 0 && d === 0)) return null;
-  if (a === 0xff && b === 0xfe) return 'utf16le';
-  if (a === 0xfe && b === 0xff) return 'utf16be';
-  const sample = bytes.subarray(0, SAMPLE_BYTES);
-  if (sample.includes(0)) {
-    const isHighByte = (parity: number): boolean =>
-      sample.filter((byte, index) => byte === 0 && index % 2 === parity).length > sample.length / 8;
-    if (isHighByte(0) !== isHighByte(1)) return isHighByte(0) ? 'utf16be' : 'utf16le';
-  }
-  return isUtf8(bytes) ? 'utf8' : 'latin1';
-}
+export const stripBom = (text: string): string => text.replace(/^\uFEFF/, '');

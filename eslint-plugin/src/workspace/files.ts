@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { canonicalPath } from './canonical-path.ts';
 import { readStamp } from './disk.ts';
+import { decode } from './encoding.ts';
 import { attemptOr } from './errors.ts';
 
 export { basename, join };
@@ -13,7 +14,8 @@ export const diskObserver: {
 } = {};
 
 /** Null if the file cannot be read. */
-export const readText = (path: string): string | null => attemptOr(null, () => readFileSync(path, 'utf8'));
+export const readText = (path: string): string | null =>
+  attemptOr(null, () => decode(readFileSync(path))?.text ?? null);
 
 /** A file's ctime in milliseconds; null if it is missing. */
 export const changedAt = (path: string): number | null => readStamp(path)?.[2] ?? null;

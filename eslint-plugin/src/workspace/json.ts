@@ -1,5 +1,4 @@
 /** Package manifests, read again only when they have changed. */
-import { stripBom } from './encoding.ts';
 import { attemptOr } from './errors.ts';
 import { changedAt, diskObserver, readText } from './files.ts';
 
@@ -102,7 +101,7 @@ export const isObject = (value: unknown): value is Readonly<Record<string, unkno
 export function parseJsonc(text: string): unknown {
   const blank = (match: string): string => (match.startsWith('"') ? match : match.replaceAll(/./g, ' '));
   return JSON.parse(
-    stripBom(text)
+    text
       .replaceAll(/"(?:\\.|[^"\\])*"|\/\/.*|\/\*[\s\S]*?\*\//g, blank)
       .replaceAll(/"(?:\\.|[^"\\])*"|,(?=\s*[}\]])/g, blank),
   );

@@ -35,6 +35,6 @@ const extensionOf = (path: string): string => /\.(\w+)$/.exec(path)?.[1]?.toLowe
 export function languageOfFile(path: string, text = ''): LanguageId | null {
   const extension = extensionOf(path);
   if (extension !== '') return BY_EXTENSION.get(extension) ?? null;
-  if (/^\uFEFF?#!.*\b(?:node|nodejs|bun|deno|tsx|zx)\b/.test(text)) return 'javascript';
-  return /^\uFEFF?#!.*\b(?:python|uv run)/.test(text) ? 'python' : null;
+  if (/^#!.*\b(?:node|nodejs|bun|deno|tsx|zx)\b/.test(text)) return 'javascript';
+  return /^#!.*\b(?:python|uv run)/.test(text) ? 'python' : null;
 }

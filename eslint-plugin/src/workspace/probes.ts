@@ -1,10 +1,7 @@
 /** Questions to the disk other than a file's text or existence. A store keeps the answers, and asks again to notice a change. */
-import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { digestOf } from './digest.ts';
-import { decode } from './encoding.ts';
-import { attempt } from './errors.ts';
-import { diskObserver, namesIn, realPath } from './files.ts';
+import { diskObserver, namesIn, readText, realPath } from './files.ts';
 import { DEPENDENCY_FIELDS, isObject, jsonAt, parseJsonObject, type JsonFile } from './json.ts';
 import { isTracked } from './tracked.ts';
 import { once } from '../support/once.ts';
@@ -73,10 +70,10 @@ const PROBES = {
   },
   /** What is read of a `tsconfig.json`, or of a file that one extends. */
   compilerOptions(path: string): string {
-    const bytes = attempt(() => readFileSync(path));
-    if (bytes instanceof Error) return '';
-    const json = parseJsonObject(decode(bytes)?.text ?? null);
-    if (!json) return digestOf(bytes);
+    const text = readText(path);
+    if (text === null) return '';
+    const json = parseJsonObject(text);
+    if (!json) return digestOf(text);
     const { compilerOptions: options, extends: bases, files, include, references } = json;
     // Only a reference to a file of the same folder supplies aliases.
     const beside = [references]

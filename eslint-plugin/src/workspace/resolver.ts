@@ -6,6 +6,7 @@ import { markRead, untracked } from 'lockproof-engine/reads';
 import { distinct, getOrInsert } from '../support/groups.ts';
 import { lazy } from '../support/once.ts';
 import { canonicalPath } from './canonical-path.ts';
+import { stripBom } from './encoding.ts';
 import type { Inputs } from './inputs.ts';
 import { LayoutCache } from './layout-cache.ts';
 import { foldersAbove, realPath } from './files.ts';
@@ -26,7 +27,7 @@ const CONVENTIONAL_ALIASES = new Map([
 /** The resolver's own `JSON.parse` rejects a byte order mark, and it would read a manifest again for each request. */
 const createFileSystem = () => ({
   ...fs,
-  readJsonSync: (path: string) => jsonAt(path)?.json ?? parseJsonc(fs.readFileSync(path, 'utf8')),
+  readJsonSync: (path: string) => jsonAt(path)?.json ?? parseJsonc(stripBom(fs.readFileSync(path, 'utf8'))),
 });
 
 const packageResolver = lazy(() =>

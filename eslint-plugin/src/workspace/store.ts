@@ -12,7 +12,7 @@ import {
   type ReadFailure,
   type Stamp,
 } from './disk.ts';
-import { decode, isWide, stripBom, type FileContent } from './encoding.ts';
+import { decode, stripBom, toSearchable, type FileContent } from './encoding.ts';
 import { attemptOr } from './errors.ts';
 import { positionsIn, type Inputs } from './inputs.ts';
 import { languageOfFile } from './languages.ts';
@@ -79,6 +79,8 @@ export class FileStore {
   private readonly buffers = new Map<string, string>();
   private readonly contents = new Map<string, FileContent>();
   private readonly bytes = new Map<string, Buffer>();
+  /** The files for which `isUtf8` has answered false. */
+  private readonly notUtf8 = new Set<string>();
   private readonly seen = new Map<string, SeenPath>();
   private readonly answers = new Map<string, Answer>();
   private readonly onChange: (input: string) => void;
@@ -97,17 +99,16 @@ export class FileStore {
   }
 
   /** Reads a file on which all results depend. */
-  readConfiguration(path: string): string | null {
+  readConfiguration(path: string): FileContent | ReadFailure {
     markRead(LAYOUT);
     this.see(path).roles |= ROLES.configuration;
-    return textOf(this.peek(path));
+    return this.peek(path);
   }
 
   /** Reads a JSON file of which all results depend on the fields that the probe describes. */
   readProbed(probe: Probe, path: string): string | null {
     this.probe(probe, path);
-    if (this.buffers.has(path)) return this.readConfiguration(path);
-    return textOf(this.peek(path));
+    return textOf(this.buffers.has(path) ? this.readConfiguration(path) : this.peek(path));
   }
 
   /** Reads without recording a dependency. */
@@ -115,7 +116,7 @@ export class FileStore {
     const saved = this.contents.get(path) ?? this.load(path);
     const text = this.buffers.get(path);
     if (text === undefined) return saved;
-    return 'text' in saved ? { ...saved, text } : { text, encoding: 'utf8', hasBom: false };
+    return 'text' in saved ? { ...saved, text } : { text, isUtf8: true };
   }
 
   /** The text in an encoding that extends ASCII, without decoding or caching it; empty if it cannot be read. Valid until the next read. */
@@ -123,11 +124,18 @@ export class FileStore {
     const known =
       this.buffers.get(path) ?? (this.bytes.has(path) ? undefined : this.contents.get(path)?.text);
     const bytes = known === undefined ? this.loadBytes(path) : Buffer.from(known);
-    if ('failure' in bytes) return Buffer.alloc(0);
-    return known === undefined && isWide(bytes) ? Buffer.from(decode(bytes)?.text ?? '') : bytes;
+    return 'failure' in bytes ? Buffer.alloc(0) : toSearchable(bytes);
   }
 
   readonly readText = (path: string): string | null => textOf(this.read(path));
+
+  /** False for a file that is saved in another encoding, also while an editor has it open. */
+  readonly isUtf8 = (path: string): boolean => {
+    const content = this.read(path);
+    if ('failure' in content || content.isUtf8) return true;
+    this.notUtf8.add(path);
+    return false;
+  };
 
   readonly exists = (path: string): boolean => this.isFile(path) || this.stampOf(path) !== null;
 
@@ -272,8 +280,8 @@ export class FileStore {
       changed.add(FOLDERS);
       this.changedFolders?.add(dirname(path));
     }
-    // Saving a buffer changes nothing that a result has read.
-    if (!this.buffers.has(path)) changed.add(path);
+    // Saving a buffer changes nothing that a result has read, except perhaps the file's encoding.
+    if (this.notUtf8.delete(path) || !this.buffers.has(path)) changed.add(path);
   }
 
   notify(input: string): void {

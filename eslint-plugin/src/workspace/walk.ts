@@ -146,7 +146,9 @@ function listFolder(
   const entries = store.readFolder(folder);
   if (!entries) return null;
   const names = new Set(entries.map(({ name }) => name));
-  const patterns = names.has('.gitignore') ? store.readConfiguration(join(folder, '.gitignore')) : null;
+  const patterns = names.has('.gitignore')
+    ? textOf(store.readConfiguration(join(folder, '.gitignore')))
+    : null;
   const matchers = addMatcher(folder, patterns, inherited);
   const isKept = (path: string, slash = ''): boolean =>
     !isIgnored(matchers, path + slash) || store.probe('tracked', path) !== '';

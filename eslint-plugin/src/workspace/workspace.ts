@@ -150,7 +150,7 @@ export class Workspace {
       if (folder === path) return NO_CONFIG;
       const file = join(folder, CONFIG_FILE);
       return this.store.isFile(file)
-        ? readConfig(file, this.store.readConfiguration(file), this.configSchema())
+        ? readConfig(this.store, file, this.configSchema())
         : this.configOf(folder);
     });
   }

@@ -138,10 +138,6 @@ const catalog = {
     en: (repair: string, reason: string | null) => (reason ? `${repair}; ${reason}` : repair),
     zh: (repair, reason) => (reason ? `${repair}；${reason}` : repair),
   }),
-  otherEncoding: message({
-    en: (file: string) => `${file} is not UTF-8; or open it in its encoding first`,
-    zh: (file) => `文件 ${file} 不是 UTF-8 编码；也可以先用正确的编码打开它`,
-  }),
   fixWithRuntime: {
     en: 'Fix with the lockproof runtime and add it to dependencies',
     zh: '用 lockproof 运行时修复，并把它加入 dependencies',

@@ -111,7 +111,7 @@ test('a lock is found in files with unusual headers', async () => {
     'attribute.vue': `<template><p title="<!--" /></template>\n<script>\n${WRONG}</script>\n<!-- end -->`,
     job: `\uFEFF#!/usr/bin/env nodejs\n${WRONG}`,
     'type.vue': `<script type="text/tsx">\n${WRONG}</script>`,
-    'utf16.js': Buffer.from(`订单: {}\n${WRONG}`, 'utf16le'),
+    'utf16.js': Buffer.from(`\uFEFF订单: {}\n${WRONG}`, 'utf16le'),
   };
   expect((await checkJson(project(LINTER, files))).wrongFiles).toEqual(Object.keys(files));
 });

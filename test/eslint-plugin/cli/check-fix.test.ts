@@ -166,30 +166,35 @@ test('--fix-dry-run prints a patch and writes nothing; git applies it, and the r
   for (const file of Object.keys(files)) expect(read(dry, file)).toBe(read(wet, file));
 });
 
-test('byte order marks, line ends and other encodings stay', async () => {
-  const folder = project([...LINTER, 'lockproof'], { 'package.json': MANIFEST.replaceAll('\n', '\r\n') });
-  const windows = `\uFEFF${WRONG.replaceAll('\n', '\r\n')}`;
-  // 锁 in GBK.
-  const gbk = Buffer.concat([Buffer.from('// '), Buffer.from([0xcb, 0xf8]), Buffer.from(`\n${WRONG}`)]);
-  writeFileSync(join(folder, 'a.js'), windows);
-  writeFileSync(join(folder, 'b.js'), gbk);
-  await check(folder, '--fix');
-  const repaired = read(folder, 'a.js');
-  expect(repaired).toMatch(/^\uFEFFimport/);
-  expect(repaired).toContain('releaseLease(lease)');
-  for (const text of [repaired, read(folder, 'package.json')]) expect(text).not.toMatch(/[^\r]\n/);
-  expect(readFileSync(join(folder, 'b.js')).subarray(0, 6)).toEqual(gbk.subarray(0, 6));
-  expect(read(folder, 'b.js')).toContain('releaseLease(lease)');
-});
-
-test('a changed line keeps its legacy bytes, and UTF-16 stays UTF-16', async () => {
+test('a byte order mark and line ends stay', async () => {
   const folder = project([...LINTER, 'lockproof'], {
-    'a.js': Buffer.from(WRONG.replace('work();', "work('café');"), 'latin1'),
-    'b.js': Buffer.from(`\uFEFF// 锁\n${WRONG}`, 'utf16le'),
+    'package.json': MANIFEST.replaceAll('\n', '\r\n'),
+    'a.js': `\uFEFF${WRONG.replaceAll('\n', '\r\n')}// 锁\r\n`,
   });
   await check(folder, '--fix');
-  expect(readFileSync(join(folder, 'a.js'), 'latin1')).toMatch(/'café'.*releaseLease\(/);
-  expect(readFileSync(join(folder, 'b.js'), 'utf16le')).toMatch(/^\uFEFF\/\/ 锁\n[^]*releaseLease\(/);
+  const repaired = read(folder, 'a.js');
+  expect(repaired).toMatch(/^\uFEFFimport[^]*releaseLease\(lease\)[^]*\/\/ 锁\r\n$/);
+  for (const text of [repaired, read(folder, 'package.json')]) expect(text).not.toMatch(/[^\r]\n/);
+});
+
+test.each([
+  ['Windows-1252', Buffer.from(WRONG.replace('work();', "work('café');"), 'latin1')],
+  ['UTF-16', Buffer.from(`\uFEFF// 锁\n${WRONG}`, 'utf16le')],
+])('a file in %s keeps its finding and its bytes', async (_, saved) => {
+  const folder = project([...LINTER, 'lockproof'], { 'a.js': saved });
+  const { code, stdout } = await check(folder, '--fix', '--unsafe-fixes');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('is not UTF-8');
+  expect(code).toBe(1);
+  expect(readFileSync(join(folder, 'a.js'))).toEqual(saved);
+});
+
+test('nothing is written if the runtime would go into a manifest that is not UTF-8', async () => {
+  const manifest = Buffer.from(MANIFEST.replace('{', '{ "author": "René",'), 'latin1');
+  const folder = project([...LINTER, 'lockproof'], { 'package.json': manifest, 'a.js': WRONG });
+  const { code, stderr } = await check(folder, '--fix');
+  expect(stderr).toContain('package.json was not edited, because it is not UTF-8');
+  expect(code).toBe(2);
+  expect([readFileSync(join(folder, 'package.json')), read(folder, 'a.js')]).toEqual([manifest, WRONG]);
 });
 
 test('either all files change or none does', () => {

@@ -1,7 +1,7 @@
 /** Files as they are saved, and an outcome for each. */
 import { symlinkSync } from 'node:fs';
 import tsParser from '@typescript-eslint/parser';
-import { encode, MAX_FILE_BYTES, parse } from 'eslint-plugin-lockproof/project';
+import { MAX_FILE_BYTES, parse } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
 import { blindLock, setUp, WRONG } from './support.ts';
 
@@ -12,7 +12,6 @@ test.each<[string, string, string | Buffer]>([
   ['a byte order mark', 'a.ts', `\uFEFF${WRONG}`],
   ['UTF-16 LE', 'a.ts', utf16(`\uFEFF${WRONG}// 锁`)],
   ['UTF-16 BE', 'a.ts', utf16(`\uFEFF${WRONG}`).swap16()],
-  ['UTF-16 without a mark', 'a.ts', utf16(WRONG)],
   ['a comment in GBK', 'a.js', Buffer.concat([Buffer.from(`${WRONG}// `), Buffer.from([0xcb, 0xf8])])],
   ['CRLF after astral characters', 'a.js', `/* 🔒🔒 */${WRONG.replaceAll('\n', '\r\n')}`],
   ['sloppy CommonJS', 'a.js', `${COMMONJS}var package = 0644; with (Math) {} if (package) return;`],
@@ -34,7 +33,7 @@ test.each<[string, string, string | Buffer]>([
   ],
   ['Astro', 'a.astro', `---\n${WRONG.replace('\n', ' ')}---\n<h1>Dock</h1>`],
   ['a script without an extension', 'run', `#!/usr/bin/env node\n${WRONG.replace('\n', ' ')}`],
-])('reads %s, and can restore its bytes', async (_, name, saved) => {
+])('reads %s', async (_, name, saved) => {
   const { project, at, summarize } = setUp({ [name]: saved });
   const { outcome, findings } = await summarize(name);
   const content = project.read(at(name));
@@ -42,7 +41,6 @@ test.each<[string, string, string | Buffer]>([
   expect(findings.map(({ line, range }) => [line, content?.text.slice(...range)])).toEqual([
     [5, 'redis.del(key)'],
   ]);
-  expect(content && encode(content.text, content)).toEqual(Buffer.from(saved));
 });
 
 test.each<[string, string | Buffer, object]>([
@@ -60,6 +58,9 @@ test.each<[string, string | Buffer, object]>([
   ['branches.ts', `${WRONG}if (a) b;${' else if (a) b;'.repeat(100_000)}`, { status: 'failed' }],
   ['large.ts', WRONG + '\n'.repeat(MAX_FILE_BYTES), { status: 'failed', reason: 'tooLarge' }],
   ['utf32.js', Buffer.from([0xff, 0xfe, 0, 0, 97, 0, 0, 0]), { status: 'failed', reason: 'encoding' }],
+  ['utf16-without-mark.js', utf16(WRONG), { status: 'failed', reason: 'encoding' }],
+  ['utf16be-without-mark.js', utf16(`// 锁\n${WRONG}`).swap16(), { status: 'failed', reason: 'encoding' }],
+  ['chinese-first.js', utf16(`订单: {}\n${WRONG}`), { status: 'failed', reason: 'encoding' }],
   ['markup.vue', '<p>redis.del(lockKey)</p>', { status: 'analysed' }],
   ['a.test.js', WRONG, { status: 'skipped', reason: 'test' }],
   ['spec.js', `${WRONG}it('loads', load);`, { status: 'skipped', reason: 'test' }],
@@ -73,10 +74,6 @@ test.each<[string, string | Buffer, object]>([
 
 test.each(['spec.js', 'openapi-spec.ts'])('%s is checked if it has no test', async (name) => {
   expect(await setUp({ [name]: WRONG }).findings(name)).toEqual(['5 blindDelete']);
-});
-
-test('text that a legacy encoding cannot store is refused', () => {
-  expect(() => encode('锁', { encoding: 'latin1', hasBom: false })).toThrow('convert the file to UTF-8');
 });
 
 test('a generated file is analysed on request', async () => {

@@ -10,7 +10,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import type { HelperReference } from '../../project/records/index.ts';
 import type { Text } from '../../support/text.ts';
 import { canonicalPath } from '../../workspace/canonical-path.ts';
-import { decode } from '../../workspace/encoding.ts';
+import { decode, NOT_UTF8 } from '../../workspace/encoding.ts';
 import { ConfigError } from '../../workspace/errors.ts';
 import { foldersAbove } from '../../workspace/files.ts';
 import { isCaller, type Caller } from './callers.ts';
@@ -79,7 +79,11 @@ export function readBaseline(file: string): readonly Entry[] | null {
       zh: `--baseline 需要一个文件，而 ${file} 是目录：请写 --baseline ${example}`,
     });
   }
-  const text = decode(readFileSync(file))?.text ?? '';
+  const content = decode(readFileSync(file));
+  // An entry with lost characters would no longer match its finding.
+  if (!content || (!content.isUtf8 && content.text.includes('\uFFFD')))
+    throw new BaselineError(file, { en: `${file}: ${NOT_UTF8.en}`, zh: `${file}：${NOT_UTF8.zh}` });
+  const { text } = content;
   let known = parsed.get(resolve(file));
   if (known?.text !== text) parsed.set(resolve(file), (known = { text, entries: parseBaseline(file, text) }));
   return known.entries;

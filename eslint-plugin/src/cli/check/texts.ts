@@ -313,11 +313,6 @@ export const catalog = {
         ? '--fix 没有可修改的内容。'
         : `--fix 将按上述内容修改 ${files} 个文件。本次未写入任何文件。`,
   }),
-  otherEncoding: message({
-    en: (file: string) =>
-      `nothing was written: the fix adds characters that the encoding of ${file} cannot hold. Save it as UTF-8 and try again`,
-    zh: (file) => `没有写入任何文件：${file} 的编码无法保存修复所需的字符。请转为 UTF-8 后重试`,
-  }),
 
   fixed: message({
     en: (files: readonly string[]) => `Fixed ${plural(files.length, 'file')}: ${files.join(', ')}`,

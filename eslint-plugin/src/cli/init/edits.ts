@@ -18,7 +18,7 @@ export interface TextChange {
 /** @throws Problem if the file is not UTF-8, because its text has then lost the other bytes */
 export function toFileWrite({ path, before, after }: TextChange, texts: Texts): FileWrite {
   const bytes = readOrNull(path);
-  if (bytes && !isUtf8(bytes)) throw new Problem(texts.init.notUtf8(relativePath(path)));
+  if (bytes && !isUtf8(bytes)) throw new Problem(texts.init.install.notUtf8(relativePath(path)));
   return { path, before: before === null ? null : Buffer.from(before), after: Buffer.from(after) };
 }
 

@@ -24,10 +24,6 @@ export const catalog = {
     en: (files: string) => `Write this to ${files}?`,
     zh: (files) => `写入 ${files} 吗？`,
   }),
-  notUtf8: message({
-    en: (file: string) => `${file} was not edited, because it is not UTF-8. Save it as UTF-8 and try again`,
-    zh: (file) => `${file} 不是 UTF-8 编码，因此没有修改。请转为 UTF-8 后重试`,
-  }),
   notInteractive: message({
     en: (command: string) =>
       `nothing was written, because this is not an interactive terminal. Run ${command} to skip the confirmation`,

@@ -1,11 +1,14 @@
 /** The files that an install writes. It takes minutes, so taking them back has to keep what the user has saved meanwhile. */
+import { isUtf8 } from 'node:buffer';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { Localized } from '../../support/text.ts';
 import { addRuntime, parseManifest, restoreDependencies, RUNTIME } from '../shared/manifest.ts';
 import { readOrNull } from '../shared/paths.ts';
 import { replaceFile } from '../shared/replace-files.ts';
 import { listsRuntime } from './manager.ts';
+import type { INSTALL_TEXTS } from './texts.ts';
 
 interface Change {
   readonly path: string;
@@ -19,6 +22,11 @@ function restore(path: string, content: Buffer | null): void {
 
 export class Changes {
   readonly #changes: Change[] = [];
+  readonly #texts: Localized<typeof INSTALL_TEXTS>;
+
+  constructor(texts: Localized<typeof INSTALL_TEXTS>) {
+    this.#texts = texts;
+  }
 
   get count(): number {
     return this.#changes.length;
@@ -28,6 +36,8 @@ export class Changes {
   write(path: string, content: Buffer | string, takeBack?: (text: string) => string): void {
     this.#createFolder(dirname(path));
     const before = readOrNull(path);
+    // An edited text has lost the bytes that are not UTF-8.
+    if (typeof content === 'string' && before && !isUtf8(before)) throw new Error(this.#texts.notUtf8(path));
     replaceFile(path, content);
     this.#record(path, () => {
       const now = readOrNull(path);

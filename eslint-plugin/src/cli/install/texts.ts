@@ -2,6 +2,10 @@
 import { message } from '../../support/text.ts';
 
 export const INSTALL_TEXTS = {
+  notUtf8: message({
+    en: (file: string) => `${file} was not edited, because it is not UTF-8. Save it as UTF-8 and try again`,
+    zh: (file) => `${file} 不是 UTF-8 编码，因此没有修改。请转为 UTF-8 后重试`,
+  }),
   obstacles: {
     badManifest: message({
       en: (manifest: string) => `${manifest} is not valid JSON, or cannot be written.`,

@@ -105,7 +105,10 @@ export function applyDraft(file: Home, draft: { readonly edits: readonly DraftEd
     const before = readText(file, path);
     const edits = normalizeEdits(unsorted.filter(({ range, text }) => before.slice(...range) !== text));
     if (!edits) throw new Obstacle('invalidEdit');
-    return edits.length > 0 ? [{ path, before, edits, after: applyEdits(before, edits) }] : [];
+    if (edits.length === 0) return [];
+    if (!file.project.files.isUtf8(path))
+      throw new Obstacle('notUtf8', path === file.path ? null : { path, range: [0, 0] });
+    return [{ path, before, edits, after: applyEdits(before, edits) }];
   });
   if (changes.length === 0) throw new Obstacle('wholeLock');
   return changes;
@@ -252,7 +255,14 @@ const CHANGES_LOCK_STATE = new Set<Caveat['change']>([
 ]);
 
 /** No line is in the way of these: the user has to decide something. */
-const DECISIONS = new Set<Reason>(['disabled', 'unknownDuration', 'whenBusy', 'whichKey', 'yourData']);
+const DECISIONS = new Set<Reason>([
+  'disabled',
+  'notUtf8',
+  'unknownDuration',
+  'whenBusy',
+  'whichKey',
+  'yourData',
+]);
 
 /** An obstacle without a place of its own is at the finding. */
 export function declineFix(

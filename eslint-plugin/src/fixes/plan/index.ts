@@ -132,11 +132,13 @@ const suitsOffer = ({ file }: FixRequest, { importsRuntime, edits }: Draft): boo
   !!importsRuntime?.length && edits.every(({ path = file.path }) => path === file.path);
 
 /** Users see the first refusal of the lowest rank. The strategy is null outside JavaScript, and if none is tried. */
-function rankRefusal(strategy: StrategyName | null, { reason }: Obstacle): 0 | 1 | 2 {
+function rankRefusal(strategy: StrategyName | null, { reason }: Obstacle): 0 | 1 | 2 | 3 {
+  // There is a draft, and only the file's encoding is in its way.
+  if (reason === 'notUtf8') return 0;
   // An atomic check needs the least, so what stops it stops any fix.
-  if (strategy === 'atomicCheck' || strategy === 'parsedCheck') return 0;
+  if (strategy === 'atomicCheck' || strategy === 'parsedCheck') return 1;
   // The move of a single request says more exactly why a caller cannot pass a token.
-  return strategy === 'wholeLock' && reason === 'callersToken' ? 2 : 1;
+  return strategy === 'wholeLock' && reason === 'callersToken' ? 3 : 2;
 }
 
 const breaksOnlyTests = ({ file }: FixRequest, { caveats = [] }: Draft): boolean =>

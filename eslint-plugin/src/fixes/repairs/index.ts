@@ -49,6 +49,7 @@ const DECISIONS: ReadonlySet<string> = new Set<Reason>([
   'disabled',
   'followsWrite',
   'noMemory',
+  'notUtf8',
   'ownerSwitch',
   'planFailed',
   'scriptDialect',

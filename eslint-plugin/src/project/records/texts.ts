@@ -5,7 +5,10 @@ import { fill, type Text, type Texts } from '../../support/text.ts';
 import type { FailureReason, Gap, Location, Obligation, SkipReason } from './index.ts';
 
 export const OUTCOMES: Texts<FailureReason | SkipReason> = {
-  encoding: { en: 'The file is neither UTF-8 nor UTF-16 text', zh: '文件不是 UTF-8 或 UTF-16 文本' },
+  encoding: {
+    en: 'The file is neither UTF-8 nor UTF-16 with a byte order mark: save it as UTF-8',
+    zh: '文件既不是 UTF-8，也不是带字节顺序标记的 UTF-16：请将它另存为 UTF-8',
+  },
   excluded: { en: 'Excluded by lockproof.config.json', zh: '已被 lockproof.config.json 排除' },
   generated: { en: 'Written by a bundler, minifier or other tool', zh: '由打包、压缩等工具生成' },
   internal: {

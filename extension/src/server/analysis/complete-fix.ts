@@ -2,7 +2,6 @@
 import { join, sep } from 'node:path';
 import type { CompletionOptions, Finding, Rewrite } from 'eslint-plugin-lockproof/project';
 import { withLineEdits } from './edits.ts';
-import { hasLegacyEncoding } from './file-changes.ts';
 import { reportProgress } from './progress.ts';
 import type { Context } from './projects.ts';
 
@@ -24,12 +23,11 @@ export async function completeFix(
 }
 
 /** A fix that reaches outside the window's folders is left to the menu, where the user chooses it by itself. */
-export function isEditable(context: Context, path: string): boolean {
-  const { project, scope, sources } = context;
+export function isEditable({ project, scope, sources }: Context, path: string): boolean {
   const { folders } = scope;
   const isInWindow =
     folders.length === 0 ||
     sources.isOpen(path) ||
     folders.some((folder) => path.startsWith(join(folder.path, sep)));
-  return isInWindow && !project.isExcluded(path) && !hasLegacyEncoding(context, path);
+  return isInWindow && !project.isExcluded(path);
 }

@@ -1,5 +1,4 @@
 /** Describes a planned fix for the editor: its edits or the reason against it, and the race on its result. */
-import { basename } from 'node:path';
 import {
   languageOfFile,
   leavesDecision,
@@ -13,7 +12,7 @@ import { nameAmong } from '../../protocol/names.ts';
 import { toParams } from '../answers/diagnostics.ts';
 import { linkTo } from '../answers/explanations.ts';
 import { planRaceTest } from './additions.ts';
-import { formatResult, hasLegacyEncoding, toFormattedEdit } from './file-changes.ts';
+import { formatResult, toFormattedEdit } from './file-changes.ts';
 import type { Described } from './findings.ts';
 import { toPlainText, withFileName } from './messages.ts';
 import type { Context } from './projects.ts';
@@ -33,15 +32,6 @@ export async function describeFix(
     const repair = await findRepair(context, record);
     const decision = leavesDecision(fix.reason, repair) ? wordFor(context, described, fix.message) : null;
     return explainRepair(context, described, { repair, reason: decision, blockedAt: fix.blockedAt });
-  }
-  const legacy = fix.files.find(({ path }) => hasLegacyEncoding(context, path));
-  if (legacy) {
-    const reason = context.texts.otherEncoding(basename(legacy.path));
-    return explainRepair(context, described, {
-      repair: await findRepair(context, record),
-      reason,
-      blockedAt: { path: legacy.path, line: 1 },
-    });
   }
   return {
     title: fix.title[language],

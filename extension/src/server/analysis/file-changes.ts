@@ -13,7 +13,3 @@ export async function toFormattedEdit(context: Context, change: FileChange): Pro
   const formatted = await formatResult(context, change);
   return context.sources.toEdit(path, formatted === after ? edits : editsBetween(before, formatted));
 }
-
-/** The editor would open such a file as UTF-8 and save replacement characters. */
-export const hasLegacyEncoding = ({ project, sources }: Context, path: string): boolean =>
-  !sources.isOpen(path) && project.read(path)?.encoding === 'latin1';

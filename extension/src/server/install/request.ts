@@ -71,7 +71,7 @@ async function findManifests(
 async function installInto(session: Session, manifests: readonly string[], running: Running): Promise<void> {
   const { connection, threads, window } = session;
   const texts = window.texts.install;
-  const changes = new Changes();
+  const changes = new Changes(texts);
   const undo = (): string[] => changes.undo();
   const cancellation = new AbortController();
   running.token.onCancellationRequested(() => {

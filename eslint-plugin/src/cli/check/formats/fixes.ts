@@ -1,6 +1,5 @@
 /** What `--fix` changed, or would change. */
 import { dirname } from 'node:path';
-import { decode } from '../../../api/index.ts';
 import { groupBy } from '../../../support/groups.ts';
 import { formatCommand } from '../../shared/invocation.ts';
 import { unifiedDiff } from '../../lines.ts';
@@ -15,13 +14,9 @@ const RENEWAL_RULE = 'require-renewal';
 const DIFF_STYLES: Readonly<Record<string, Style>> = { '+': 'green', '-': 'red', '@': 'cyan' };
 
 export function listDiffs({ sources, manifests }: FixPlan): { file: string; diff: string }[] {
-  const toText = (bytes: Uint8Array): string => {
-    const content = decode(Buffer.from(bytes));
-    return (content?.hasBom ? '\uFEFF' : '') + (content?.text ?? '');
-  };
   return [...sources, ...manifests].map(({ path, before, after }) => {
     const file = relativePath(path);
-    return { file, diff: unifiedDiff(file, toText(before), toText(after)) };
+    return { file, diff: unifiedDiff(file, Buffer.from(before).toString(), Buffer.from(after).toString()) };
   });
 }
 
