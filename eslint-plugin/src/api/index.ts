@@ -51,8 +51,7 @@ export type { Project };
 export type * from '../project/records/index.ts';
 export { isAdvisory, isAssumption } from '../project/records/texts.ts';
 export { explainUndecided, type Doubt } from '../project/verdict/obligations.ts';
-export { isTracked } from '../workspace/tracked.ts';
-export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.ts';
+export { compilePatterns, type PathMatcher } from '../workspace/patterns.ts';
 export { createProject, pageOf };
 
 /** For a host without a project. It reads the files from disk, whereas the project's method also knows unsaved texts. */

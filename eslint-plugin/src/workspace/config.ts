@@ -6,7 +6,7 @@ import { ConfigError } from './errors.ts';
 import { isObject, parseJsonc } from './json.ts';
 import type { FileStore } from './store.ts';
 import { validate, type Schema } from './validate.ts';
-import { compilePatterns } from './walk.ts';
+import { compilePatterns } from './patterns.ts';
 
 export const CONFIG_FILE = 'lockproof.config.json';
 

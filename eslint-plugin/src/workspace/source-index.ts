@@ -11,7 +11,7 @@ import { inputOfFact, type Inputs } from './inputs.ts';
 import { isScript } from './languages.ts';
 import type { ModuleResolver } from './resolver.ts';
 import { textOf, type FileStore } from './store.ts';
-import type { Listing } from './walk.ts';
+import type { Listing } from './repository.ts';
 import { listExportedNames, listReExports, listSpecifiers, listStars } from './module-facts.ts';
 import { Searches } from './searches.ts';
 import { defineFact, findFact, type TextFact } from './text-facts.ts';

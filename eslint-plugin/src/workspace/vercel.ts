@@ -2,7 +2,7 @@
 import { dirname, relative, sep } from 'node:path';
 import { foldersAbove, join } from './files.ts';
 import { isObject, jsonAt } from './json.ts';
-import { compilePatterns, isIgnored } from './walk.ts';
+import { compilePatterns, isIgnored } from './patterns.ts';
 
 /** In seconds, from the first entry of `functions` that names or matches the file; null if there is none. */
 export function configuredMaxDuration(path: string): number | null {

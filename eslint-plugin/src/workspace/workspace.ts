@@ -15,14 +15,8 @@ import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config
 import { forgetManifests } from './json.ts';
 import { ModuleResolver, type ResolverState } from './resolver.ts';
 import { FileStore, FOLDERS, LAYOUT, MODULES, type StoreState } from './store.ts';
-import {
-  findRepository,
-  isDataFile,
-  listRepository,
-  mergeListings,
-  type FolderListings,
-  type Listing,
-} from './walk.ts';
+import { findRepository, listRepository, mergeListings, type Listing } from './repository.ts';
+import { isDataFile, type FolderListings } from './walk.ts';
 import type { Schema } from './validate.ts';
 import { getOrInsert } from '../support/groups.ts';
 

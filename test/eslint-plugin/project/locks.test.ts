@@ -70,6 +70,11 @@ test.each<[string, Record<string, string>, string[]]>([
   ['other keys and log lines', { 'b.js': using(`redis.get(${KEY} + ':count') && console.log(${KEY})`) }, []],
   ['tests and ignored files', { 'b.test.js': WRONG, 'api/.gitignore': 'gen', 'api/gen/b.js': WRONG }, []],
   [
+    'a folder that an inner .gitignore includes again',
+    { '.gitignore': 'gen', 'api/.gitignore': '!gen', 'api/gen/b.js': using(`redis.get(${KEY})`) },
+    ['readValue api/gen/b.js:2'],
+  ],
+  [
     'a key builder behind a prefix and a barrel',
     {
       'keys/dock.js': "const APP = 'dock'; export const Keys = { berth: (id) => `${APP}:lock:${id}` };",

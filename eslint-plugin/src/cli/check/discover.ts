@@ -14,13 +14,12 @@ import picomatch from 'picomatch';
 import { canonicalPath } from '../../workspace/canonical-path.ts';
 import { decode } from '../../workspace/encoding.ts';
 import { languageOfFile, type LanguageId } from '../../workspace/languages.ts';
+import { compilePatterns, type PathMatcher } from '../../workspace/patterns.ts';
 import { isTracked } from '../../workspace/tracked.ts';
-import { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../../workspace/walk.ts';
+import { walkFolders, type Disk } from '../../workspace/walk.ts';
 import { ancestorsOf, findRepository, relativePath } from '../shared/paths.ts';
 import type { Texts } from '../texts.ts';
 import { outcomeOf, type FileOutcome } from './result.ts';
-
-type Matchers = readonly PathMatcher[];
 
 /** Third-party code that projects commit. */
 const VENDORED = /(?:^|\/)\.pnp\.[^/]*$|\.min\.[cm]?js$|(?:^|\/)vendor\/.*\.go$/;
@@ -69,10 +68,10 @@ export class Discovery {
   #addFolder(folder: string, matches: (file: string) => boolean): boolean {
     const start = join(folder, sep).length;
     let hasMatch = false;
-    for (const [found, entry] of this.#walk(folder, this.#readOuterIgnores(folder))) {
+    for (const [found, isPlain] of this.#walk(folder)) {
       const file = found.slice(start).replaceAll(sep, '/');
       if (VENDORED.test(file) || !matches(file)) continue;
-      const path = entry.isSymbolicLink() ? this.#followLink(found) : found;
+      const path = isPlain ? found : this.#followLink(found);
       const language = path === null ? null : this.#detectLanguage(path);
       if (path === null || language === null) continue;
       hasMatch = true;
@@ -81,52 +80,46 @@ export class Discovery {
     return hasMatch;
   }
 
-  /** @param isInIgnored true within an ignored folder, of which only the tracked files count */
-  *#walk(folder: string, outer: Matchers, isInIgnored = false): Generator<[path: string, entry: Dirent]> {
-    const entries = this.#readFolder(folder);
-    const prefix = join(folder, sep);
-    // A folder that the user named, or that an inner `!pattern` includes again, escapes the file that ignores it.
-    const inherited = outer.filter((match) => match(prefix) !== true);
-    const own = entries.some(({ name }) => name === '.gitignore') ? this.#readIgnores(folder) : [];
-    const matchers = [...own, ...inherited];
-    for (const entry of entries) {
-      const path = prefix + entry.name;
-      if (isInstalledFolder(entry.name)) continue;
-      const isFolder = entry.isDirectory();
-      if (!isFolder && languageOfFile(entry.name) === null && extname(entry.name) !== '') continue;
-      const needsTracking = isInIgnored || isIgnored(matchers, isFolder ? path + sep : path);
-      if (needsTracking && !isTracked(path)) continue;
-      if (isFolder) yield* this.#walk(path, matchers, needsTracking);
-      else yield [path, entry];
+  /** Yields each path with whether it is a plain file, rather than a link or a pipe. */
+  *#walk(root: string): Generator<[path: string, isPlain: boolean]> {
+    const disk: Disk = {
+      readFolder: (folder) => this.#readFolder(folder),
+      readPatterns: (path) => this.#readPatterns(path),
+      readStart,
+      isTracked,
+    };
+    for (const [folder, listing] of walkFolders(disk, root, { outer: this.#readOuterIgnores(root) })) {
+      for (const name of listing?.sources ?? []) yield [join(folder, name), true];
+      for (const name of listing?.unresolved ?? []) yield [join(folder, name), false];
     }
   }
 
-  #readFolder(folder: string): Dirent[] {
+  #readFolder(folder: string): Dirent[] | null {
     try {
       return readdirSync(folder, { withFileTypes: true });
     } catch (error) {
       if (!this.#isExcluded(folder + sep)) this.#fail(folder, error);
-      return [];
+      return null;
     }
   }
 
-  #readOuterIgnores(folder: string): Matchers {
+  #readOuterIgnores(folder: string): PathMatcher[] {
     const root = findRepository(folder) ?? (relativePath(folder).startsWith('..') ? folder : process.cwd());
+    const compile = (home: string, file = '.gitignore'): PathMatcher[] => {
+      const patterns = this.#readPatterns(join(home, file));
+      return patterns ? [compilePatterns(home, patterns)] : [];
+    };
     const above = ancestorsOf(folder, root).slice(1);
-    return [
-      ...above.flatMap((ancestor) => this.#readIgnores(ancestor)),
-      ...this.#readIgnores(root, '.git/info/exclude'),
-    ];
+    return [...above.flatMap((home) => compile(home)), ...compile(root, '.git/info/exclude')];
   }
 
-  #readIgnores(folder: string, file = '.gitignore'): Matchers {
-    const path = join(folder, file);
-    if (!existsSync(path)) return [];
+  #readPatterns(path: string): string | null {
+    if (!existsSync(path)) return null;
     try {
-      return [compilePatterns(folder, decode(readFileSync(path))?.text ?? '')];
+      return decode(readFileSync(path))?.text ?? null;
     } catch (error) {
       this.#fail(path, error);
-      return [];
+      return null;
     }
   }
 
@@ -156,7 +149,7 @@ function readStart(path: string): string {
     if (!statSync(path).isFile()) return '';
     const bytes = Buffer.alloc(SHEBANG_BYTES);
     descriptor = openSync(path, 'r');
-    return bytes.toString('utf8', 0, readSync(descriptor, bytes));
+    return decode(bytes.subarray(0, readSync(descriptor, bytes)))?.text ?? '';
   } catch {
     return '';
   } finally {

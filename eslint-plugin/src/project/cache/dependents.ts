@@ -1,6 +1,6 @@
 /** Which files a change affects. The index names the candidates, and their summaries decide. */
 import { isScript, languageOfFile } from '../../workspace/languages.ts';
-import type { Listing } from '../../workspace/walk.ts';
+import type { Listing } from '../../workspace/repository.ts';
 import type { Workspace } from '../../workspace/workspace.ts';
 import type { FileSummary } from '../records/index.ts';
 
