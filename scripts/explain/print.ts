@@ -28,7 +28,7 @@ export const printSpan = ({ path, range }: Span): string =>
 const FRAME = /at (?:\S*?(\w+) (?:\[as \w+\] )?\()?\S*\/eslint-plugin\/(engine|src)\/(\S+)\.ts:/g;
 
 /** The modules that only pass a decision on. */
-const PLUMBING = /(?:^|\/)(?:budget|collector|draft|execute|key-on-path|path|memoize|once|reads)$/;
+const PLUMBING = /(?:^|\/)(?:budget|caches|collector|draft|execute|key-on-path|path|reads|recursive)$/;
 const MAX_FRAMES = 3;
 
 /** The innermost functions of the plugin on a stack, as `checkExpiry (engine/checkers/ends/expiry.ts) < …`. */

@@ -1,9 +1,9 @@
 /** Tells a script's acquire from its other writes. */
+import { tracked } from '../caches.ts';
 import { creationKind, readsKey } from '../explore/commands.ts';
 import type { AnalysisContext } from '../explore/trace.ts';
 import { runContended } from '../lock/contended-run.ts';
 import type { KeyOnPath } from '../lock/key-on-path.ts';
-import { once } from '../memoize.ts';
 import type { KeyState } from '../models/redis/server.ts';
 
 export const isOtherWriteOfScript = (key: KeyOnPath): boolean => isWaiterNote(key) || updatesExistingKey(key);
@@ -22,7 +22,7 @@ function updatesExistingKey(path: KeyOnPath): boolean {
 }
 
 /** Many paths send one script in the same way, so one replay answers for all of them. */
-const answersIn = once<AnalysisContext, Map<string, boolean>>(() => new Map());
+const answersIn = tracked<AnalysisContext, Map<string, boolean>>(() => new Map());
 
 /** The calls that lead to a script, its constant arguments, and the commands that it has run. */
 const identifyWrite = ({ acquire: { callStack, written, effects }, pattern }: KeyState): string =>

@@ -1,7 +1,7 @@
 /** Executes a plan and returns its trace. */
+import { tracked } from '../caches.ts';
 import { Module } from '../interpreter/module.ts';
 import { Run } from '../interpreter/run.ts';
-import { once } from '../memoize.ts';
 import type { Program } from '../syntax.ts';
 import { Budget } from './budget.ts';
 import type { Plan, Step } from './plan.ts';
@@ -98,7 +98,7 @@ const isSameButForFlips = (a: Plan, b: Plan, isSame = isSameStep): boolean =>
 const originOf = (step: Step | undefined): object | undefined =>
   step && 'entry' in step ? step.entry : step;
 
-const faultSignature = once(({ interleaving, overlap, preheld, absent, ...plan }: Plan): string =>
+const faultSignature = tracked(({ interleaving, overlap, preheld, absent, ...plan }: Plan): string =>
   [
     [interleaving?.at, interleaving?.when, interleaving?.stores?.id, interleaving?.isAlike],
     overlap && JSON.stringify([overlap.acquire, overlap.repeats, ...overlap.distinct]),

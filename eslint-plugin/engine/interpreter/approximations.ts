@@ -2,10 +2,10 @@
  * Records each guess where the interpreter makes it, and marks the value that it yields. `checkers/guesses/` judges them. An unknown
  * input, unknown work and a flipped branch on them are no guesses, because each of their values can occur.
  */
+import { tracked } from '../caches.ts';
 import { uniquenessOf } from '../knowledge/generators.ts';
 import { isErrorSlot, isValueSlot } from '../knowledge/result-wrappers.ts';
 import { isOwnerName } from '../knowledge/vocabulary.ts';
-import { once } from '../memoize.ts';
 import {
   ancestorsInFunction,
   childrenOf,
@@ -86,12 +86,12 @@ export function approximate(value: Value, site: Node, scope: Scope): Value {
 export const approximateFallback = (first: Value, second: Value, at: CallSite): Value =>
   first.kind === 'unknown' ? markAsFallback(second, at) : second;
 
-const findChoiceAround = once((site: Node) => ancestorsInFunction(site).find(isChoice));
+const findChoiceAround = tracked((site: Node) => ancestorsInFunction(site).find(isChoice));
 
 const isChoice = (node: Node): node is Choice => isOfType(node, 'IfStatement', 'ConditionalExpression');
 
 /** The choice around a site and, for a `return`, the `if` statements of its block, which may have returned earlier. */
-const listChoicesBefore = once((site: Node): Choice[] => {
+const listChoicesBefore = tracked((site: Node): Choice[] => {
   const siblings = site.type === 'ReturnStatement' ? childrenOf(site.parent) : [];
   return [findChoiceAround(site) ?? [], siblings.filter(isChoice)].flat();
 });

@@ -1,5 +1,5 @@
 /** Indexes a class body once, so that a run pays only for the methods that it uses. */
-import { once } from '../memoize.ts';
+import { tracked } from '../caches.ts';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../syntax.ts';
 import { keyName } from './classes.ts';
 import type { Scope } from './scope.ts';
@@ -15,7 +15,7 @@ interface ClassLayout {
   readonly isDecorated: boolean;
 }
 
-export const layoutOf = once((node: ClassNode): ClassLayout => {
+export const layoutOf = tracked((node: ClassNode): ClassLayout => {
   const methods = new Map<string, FunctionNode>();
   const otherMembers: TSESTree.ClassElement[] = [];
   let constructorNode: TSESTree.MethodDefinition | undefined;

@@ -1,5 +1,5 @@
 /** Evaluates class, enum and namespace declarations. */
-import { once } from '../memoize.ts';
+import { tracked } from '../caches.ts';
 import { boundNames, type Node, type TSESTree } from '../syntax.ts';
 import { defineClass, keyName } from './classes.ts';
 import { evaluate } from './expressions.ts';
@@ -24,7 +24,7 @@ export function* define(node: Definition, scope: Scope): Flow {
 }
 
 /** The members of an enum of strings, which need no evaluation; undefined for any other enum. */
-const stringMembersOf = once(({ body: { members } }: TSESTree.TSEnumDeclaration) => {
+const stringMembersOf = tracked(({ body: { members } }: TSESTree.TSEnumDeclaration) => {
   const strings = members.flatMap(({ id, initializer }) =>
     initializer?.type === 'Literal' && typeof initializer.value === 'string'
       ? [[keyName(id), constant(initializer.value)] as const]

@@ -1,5 +1,5 @@
 /** Resolves the ES module exports of a file. */
-import { once } from '../memoize.ts';
+import { tracked } from '../caches.ts';
 import type { Node, Program } from '../syntax.ts';
 import { keyName } from './classes.ts';
 import { declaredBy } from './definitions.ts';
@@ -15,7 +15,7 @@ interface ExportTable {
   readonly hasOnlyDefault: boolean;
 }
 
-const tableOf = once(({ body }: Program): ExportTable => ({
+const tableOf = tracked(({ body }: Program): ExportTable => ({
   named: new Map(
     body.toReversed().flatMap((statement) => namesExportedBy(statement).map((name) => [name, statement])),
   ),

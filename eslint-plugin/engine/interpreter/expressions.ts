@@ -1,5 +1,5 @@
 /** Expressions: one function for each kind of node. */
-import { once } from '../memoize.ts';
+import { tracked } from '../caches.ts';
 import { calledName, isOfType, unwrapExpression, type Node, type TSESTree } from '../syntax.ts';
 import { approximate, approximateFallback, isArgument } from './approximations.ts';
 import { REGEXP_PROTOTYPE } from './built-in/host.ts';
@@ -50,7 +50,7 @@ const skipSchema = (node: Node, { activation }: Scope): Value | undefined =>
     ? unknown(activation.idAt(node), 'result', { name: calledName(node) })
     : undefined;
 
-const literalValue = once((node: TSESTree.Literal) => constant(node.value as never));
+const literalValue = tracked((node: TSESTree.Literal) => constant(node.value as never));
 
 const EVALUATORS: Evaluators = {
   TSAsExpression: wrapped,

@@ -1,5 +1,5 @@
 /** Syntactic facts about subtrees, computed once for all runs. */
-import { once } from '../memoize.ts';
+import { tracked } from '../caches.ts';
 import { defineScan } from '../scans.ts';
 import {
   ancestorsOf,
@@ -25,7 +25,7 @@ function walk(node: Node, visit: (node: Node) => boolean): void {
 }
 
 /** The `var` names of a function body, and `arguments` if it is used. */
-export const hoistedIn = once((body: Node): ReadonlySet<string> => {
+export const hoistedIn = tracked((body: Node): ReadonlySet<string> => {
   const names = new Set<string>();
   walk(body, (node) => {
     if (node.type === 'Identifier' && node.name === 'arguments') names.add(node.name);
@@ -40,7 +40,7 @@ export const hoistedIn = once((body: Node): ReadonlySet<string> => {
 });
 
 /** True if the node awaits or yields outside nested functions. */
-export const containsAwait = once((inside: Node) =>
+export const containsAwait = tracked((inside: Node) =>
   childrenOf(inside).some((child) =>
     someOwnNode(child, (node) => isOfType(node, 'AwaitExpression', 'YieldExpression')),
   ),
@@ -65,7 +65,7 @@ export const hasIdentifierLike = (inside: Node, { source }: RegExp): boolean =>
   matchesIdentifier(inside, source);
 
 /** The variables that inner functions expose to their callers: `() => lost`, `check() { if (lost) throw … }`. */
-export const exposedNamesIn = once((fn: Node) => {
+export const exposedNamesIn = tracked((fn: Node) => {
   const names = new Set<string>();
   const note = (node: Node): boolean => {
     const exposed =
@@ -88,7 +88,7 @@ export const exposedNamesIn = once((fn: Node) => {
 });
 
 /** All assignments and updates below a node. The value is null for `count++`. */
-const writesIn = once((inside: Node): { target: Node; value: Node | null }[] =>
+const writesIn = tracked((inside: Node): { target: Node; value: Node | null }[] =>
   childrenOf(inside)
     .flatMap((child) => nodesOfType(child, 'AssignmentExpression', 'UpdateExpression'))
     .map((node) =>
@@ -127,7 +127,7 @@ function isInitialization(target: Node, inside: Node): boolean {
 }
 
 /** The constructor functions: the `Lock` of each `Lock.prototype`. */
-const prototypeOwnersIn = once((inside: Node) => {
+const prototypeOwnersIn = tracked((inside: Node) => {
   const prototypes = nodesOfType(inside, 'MemberExpression').filter(
     (node) => propertyIn(node) === 'prototype',
   );

@@ -2,15 +2,15 @@
  * Summarises the entries of a module's tables once, because each run loads its imports anew. A project's environment, request and
  * database schemas would otherwise take a third of all steps.
  */
+import { tracked } from '../caches.ts';
 import { appliesSchema, isSchemaPackage } from '../knowledge/schemas.ts';
-import { once } from '../memoize.ts';
 import { ancestorsOf, calledName, isFunction, type Node, type TSESTree } from '../syntax.ts';
 import { keyName } from './classes.ts';
 import { bindingsOf, requiredSource } from './top-level.ts';
 import { constant, type Value } from './values.ts';
 
 /** The entries of an object that holds nothing but strings and numbers; null for any other object. */
-export const literalEntriesOf = once(
+export const literalEntriesOf = tracked(
   ({ properties }: TSESTree.ObjectExpression): (readonly [string, Value])[] | null => {
     const entries = properties.flatMap((each) => {
       if (each.type !== 'Property' || each.computed || each.value.type !== 'Literal') return [];
@@ -24,7 +24,7 @@ export const literalEntriesOf = once(
 );
 
 /** True for a call such as `z.string().min(1)` outside all functions. Its summary is empty, so it need not run. */
-export const buildsSchema = once((call: TSESTree.CallExpression): boolean => {
+export const buildsSchema = tracked((call: TSESTree.CallExpression): boolean => {
   let root: Node = call;
   while (root.type === 'CallExpression' || root.type === 'MemberExpression') {
     if (root.type === 'CallExpression' && appliesSchema(calledName(root))) return false;

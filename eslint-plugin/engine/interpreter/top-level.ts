@@ -1,5 +1,5 @@
 /** Indexes a file's top-level bindings once, so that a run pays only for those that it reads. */
-import { once } from '../memoize.ts';
+import { tracked } from '../caches.ts';
 import {
   boundNames,
   calledName,
@@ -27,7 +27,7 @@ interface Binding {
   readonly updates: Node[];
 }
 
-export const bindingsOf = once(({ body }: Program): ReadonlyMap<string, Binding> => {
+export const bindingsOf = tracked(({ body }: Program): ReadonlyMap<string, Binding> => {
   const bindings = new Map<string, Binding>();
   for (const [name, declaration] of body.flatMap(declarationsIn))
     bindings.set(name, { declaration, updates: [] });

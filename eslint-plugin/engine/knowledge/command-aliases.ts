@@ -1,5 +1,5 @@
 /** Maps the method names of clients and their wrappers to Redis command names. */
-import { memoizeByName } from '../memoize.ts';
+import { pure } from '../caches.ts';
 import { commandsOfKind, SET_IF_MISSING } from './commands.ts';
 
 /** Methods that are a command under another name. `setNX`, `SETNX` and `setnxAsync` are `setnx` without this table. */
@@ -44,7 +44,7 @@ const DELETES_KEY = /^_?(?:del|delete|remove|invalidate)_?(?:async|by)?_?(?:redi
 const WITH_STORE =
   /^(?:redis|cache|kv)_?(set|setex|setnx|get|del|delete|exists|p?expire)$|^(del|delete|remove)_?(?:redis|cache)$/;
 
-export const canonicalName = memoizeByName((method) => {
+export const canonicalName = pure((method) => {
   if (IF_MISSING.test(method)) return 'setnx';
   if (DELETES_KEY.test(method)) return 'del';
   const name = method.replace(/(?:Async|Buffer|Command)$/, '').toLowerCase();
@@ -56,7 +56,7 @@ const LOCK_COMMANDS = new Set(
   commandsOfKind('write', 'read', 'delete', 'expire', 'script').map((name) => name.toUpperCase()),
 );
 
-export const isRawMethod = memoizeByName((method) => RAW.has(method.toLowerCase()));
+export const isRawMethod = pure((method) => RAW.has(method.toLowerCase()));
 
 export const isWrittenAsRaw = (method: string): boolean => WRITTEN_RAW.has(method.toLowerCase());
 

@@ -1,5 +1,5 @@
 /** The ORMs and drivers whose reads, writes and transactions are recognised. Calls are matched by name, in any case. */
-import { memoizeByName } from '../memoize.ts';
+import { pure } from '../caches.ts';
 
 /** `begin` with a callback commits when the callback ends. `reload` reads into an existing entity. */
 export type Operation = 'begin' | 'commit' | 'rollback' | 'read' | 'reload' | 'insert' | 'update' | 'lockRow';
@@ -112,7 +112,7 @@ const indexMethods = (tables: readonly Methods[]): ReadonlyMap<string, Operation
 const BY_METHOD = indexMethods(Object.values(ORMS));
 const BY_VERB = indexMethods([VERBS]);
 
-const wordsIn = memoizeByName((name) =>
+const wordsIn = pure((name) =>
   (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+/g) ?? []).map((word) => word.toLowerCase()),
 );
 
@@ -140,7 +140,7 @@ export const isBookkeepingName = (name: string): boolean =>
   );
 
 /** The entity or field that a name refers to: `order` for `orderRepository`, `Orders` and `findOrderById`. */
-export const nounOf = memoizeByName((name) => {
+export const nounOf = pure((name) => {
   const words = wordsIn(name);
   const end = words.findIndex((word) => /^(?:by|of|or|for|with)$/.test(word));
   return words

@@ -2,7 +2,7 @@
  * The name heuristics of all stages and languages. Names are split into words first, so `concert` does not match `once`, nor `block`
  * `lock`. They are weak evidence: the classifier ranks behaviour above them.
  */
-import { memoizeByName } from '../memoize.ts';
+import { pure } from '../caches.ts';
 
 type NameTest = (name: string | null | undefined) => boolean;
 
@@ -11,7 +11,7 @@ const LOCK_COMPOUND =
   /\b(redis|red|d|dist|distributed|try|get|set|del|acquire|release|spin|r|w|rw|read|write|job|task|cron|sync|run|file)?(locks?|mutex)(key|name|id|prefix|token|value)?\b/g;
 
 /** Turns `tryJobLock`, `TRY_JOB_LOCK` and `try:joblock` into `try job lock`. */
-const splitWords = memoizeByName((name) =>
+const splitWords = pure((name) =>
   (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+/g) ?? [])
     .join(' ')
     .toLowerCase()

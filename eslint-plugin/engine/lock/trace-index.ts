@@ -1,9 +1,9 @@
 /** Indexes a file's traces by key, so that the cost of one lock does not grow with the number of locks. */
+import { tracked } from '../caches.ts';
 import type { Trace } from '../explore/trace.ts';
-import { once } from '../memoize.ts';
 import { patternOf } from '../models/redis/keys.ts';
 
-const indexByPattern = once((traces: readonly Trace[]) => {
+const indexByPattern = tracked((traces: readonly Trace[]) => {
   const index = new Map<string, Set<Trace>>();
   for (const trace of traces)
     for (const pattern of patternsIn(trace))

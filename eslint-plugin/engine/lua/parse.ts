@@ -1,6 +1,6 @@
 /** Lua 5.1, the language of Redis scripts, from text to a syntax tree. */
 import luaparse from 'luaparse';
-import { memoizeByName } from '../memoize.ts';
+import { pure } from '../caches.ts';
 import type { lua } from './ast.ts';
 
 export type LuaParse =
@@ -18,7 +18,7 @@ const OPTIONS = { luaVersion: '5.1', ranges: true, locations: true, comments: tr
  *
  * @returns the tree, or what is wrong and where. There is no recovery: luaparse stops at the first error.
  */
-export const parseLua = memoizeByName(parse, MAX_CACHED_SCRIPTS);
+export const parseLua = pure(parse, MAX_CACHED_SCRIPTS);
 
 /** Text that ends with `break`, and white space or comments. */
 const ENDS_WITH_BREAK = /\bbreak(?:\s|--\[(=*)\[[^]*?\]\1\]|--(?!\[=*\[).*[\r\n])*$/;

@@ -1,7 +1,7 @@
 /** Runs a Redis script on values that may be unknown, against a simulated server. */
+import { tracked } from '../caches.ts';
 import { NotConcrete } from '../interpreter/built-in/regexp.ts';
 import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.ts';
-import { once } from '../memoize.ts';
 import { isCall, nodesIn, rangeOf, stringValue, type lua } from './ast.ts';
 import { callValue } from './interpreter/calls.ts';
 import { LuaError, RuntimeError, TooLong } from './interpreter/errors.ts';
@@ -107,12 +107,12 @@ const asArgument = (value: Value): Value =>
   value.kind === 'constant' ? constant(String(value.value ?? '')) : unwrapTemplate(value);
 
 /** The offsets of a script's calls. */
-export const callsIn = once(({ body }: lua.Chunk): readonly number[] =>
+export const callsIn = tracked(({ body }: lua.Chunk): readonly number[] =>
   nodesIn(body).flatMap((node) => (isCall(node) ? rangeOf(node)[0] : [])),
 );
 
 /** The offsets of the calls that set or delete the key which a script names first. That key is taken to be its lock. */
-const lockWritesIn = once(({ body }: lua.Chunk): readonly number[] => {
+const lockWritesIn = tracked(({ body }: lua.Chunk): readonly number[] => {
   const commands = nodesIn(body)
     .flatMap((node) => {
       const [name, key] = node.type === 'CallExpression' ? node.arguments : [];

@@ -2,18 +2,18 @@
  * Models a lock wrapper whose code is unavailable, by its name: `locks.acquireLock(key, owner, ttl)`. Only the key and
  * the owner are known, not how it refuses or renews.
  */
+import { pure } from '../caches.ts';
 import { fulfilled } from '../interpreter/promises.ts';
 import type { ExternalCall } from '../interpreter/run.ts';
 import { TRUE, unknown, type Value } from '../interpreter/values.ts';
 import { hasLockWord, isWrapperAcquireName, isWrapperReleaseName } from '../knowledge/vocabulary.ts';
-import { memoizeByName } from '../memoize.ts';
 import { beginCommand } from './redis/begin.ts';
 import type { Server } from './redis/server.ts';
 
 /** The `library` of such a wrapper's commands. */
 export const OPAQUE_WRAPPER = 'opaque wrapper';
 
-const isWrapperName = memoizeByName((name) => isWrapperAcquireName(name) || isWrapperReleaseName(name));
+const isWrapperName = pure((name) => isWrapperAcquireName(name) || isWrapperReleaseName(name));
 
 /** Returns undefined unless the call is named as a lock operation and receives a key. */
 export function callOpaqueWrapper(server: Server, call: ExternalCall): Value | undefined {

@@ -1,4 +1,5 @@
 /** Name heuristics for platform calls: logging, clocks, id generators, timers and events. */
+import { pure } from '../caches.ts';
 import { recordGuess } from '../interpreter/approximations.ts';
 import { BACKGROUND, callLater } from '../interpreter/background.ts';
 import type { CallSite } from '../interpreter/built-in/index.ts';
@@ -29,7 +30,6 @@ import {
   uniquenessOf,
 } from '../knowledge/generators.ts';
 import { isLogMethod, isReportingPath } from '../knowledge/logging.ts';
-import { memoizeByName } from '../memoize.ts';
 import { contains, lastName, memberDefinedBy, type Node } from '../syntax.ts';
 import { adaptCallStyle } from './callback-adapters.ts';
 import { packageOf } from './redis/begin.ts';
@@ -80,7 +80,7 @@ const EVENTS = /^(?:on|once|on[A-Z]\w*|addListener|addEventListener|prependListe
 const UNSUBSCRIBES = /^(?:off|remove(?:Event)?Listener|unsubscribe)$/;
 
 /** Classifies a function by its qualified name. */
-const classifyCallee = memoizeByName((path) => ({
+const classifyCallee = pure((path) => ({
   timing: TIMING.exec(path)?.[1] ?? null,
   isLog: isReportingPath(path) && !DATABASE.test(path),
   isPure: (PURE.test(path) || CONVERTS.test(path)) && !DATABASE.test(path),

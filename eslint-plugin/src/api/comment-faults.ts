@@ -1,4 +1,5 @@
 /** Finds the disable comments that do nothing: they name no rule, or hide no finding. */
+import { tracked } from 'lockproof-engine/caches';
 import { luaLanguage } from '../frontends/lua/language.ts';
 import { directivesIn } from '../frontends/parse/observed.ts';
 import { LineMap } from '../frontends/parse/lines.ts';
@@ -11,7 +12,6 @@ import { formerRulesOf } from '../rules/former-rules.ts';
 import { RULE_DEFINITIONS } from '../rules/index.ts';
 import { resolveRule } from '../rules/levels.ts';
 import { RULE_PREFIX } from '../rules/prefix.ts';
-import { lazy } from '../support/once.ts';
 import type { Span } from '../support/types.ts';
 import { attemptOr } from '../workspace/errors.ts';
 import { defineFact } from '../workspace/text-facts.ts';
@@ -40,13 +40,13 @@ const MAY_DISABLE = defineFact(
 export function listCommentFaults(session: Session, path: string): CommentFault[] {
   const { model } = session;
   if (!model.workspace.index.read(path, MAY_DISABLE)) return [];
-  return attemptOr([], () => model.derive('comment faults', path, () => findFaults(session, path)));
+  return attemptOr([], () => model.store('fixed', 'comment faults', path, () => findFaults(session, path)));
 }
 
 function findFaults(session: Session, path: string): CommentFault[] {
   const lines = new LineMap(session.model.readCode(path));
-  const own = lazy(() => listPlaces(session, path).filter((place) => place.path === path));
-  const fromOthers = lazy(() =>
+  const own = tracked(() => listPlaces(session, path).filter((place) => place.path === path));
+  const fromOthers = tracked(() =>
     listRelatedFiles(session, path)
       .flatMap((other) => listPlaces(session, other))
       .filter((place) => place.path === path),
@@ -99,7 +99,7 @@ function listRelatedFiles({ model }: Session, path: string): string[] {
 /** Where the analysis of a file looks for comments, in that file or in others. */
 function listPlaces(session: Session, path: string): Place[] {
   const { model } = session;
-  return model.derive('commented places', path, () => {
+  return model.store('fixed', 'commented places', path, () => {
     const file = !path.endsWith('.lua') && model.files.mayContainLock(path) ? model.open(path) : null;
     if (!file) return [];
     const layers = [...session.requestFor(path).rules(), readDirectivesOf(session, path)?.rules ?? {}];

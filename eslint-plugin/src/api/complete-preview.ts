@@ -34,15 +34,15 @@ export async function previewCompleteFix(
   complete: Complete,
 ): Promise<CompletePreview | null> {
   const { path, messageId, range } = finding;
-  const derive = (compute: () => StoredPreview | null): Promise<CompletePreview | null> =>
+  const recall = (compute: () => StoredPreview | null): Promise<CompletePreview | null> =>
     session.run(path, {}, () => {
-      const stored = session.model.derive('preview', `${messageId} ${range[0]} ${path}`, compute);
+      const stored = session.model.store('fixed', `preview ${messageId} ${range[0]}`, path, compute);
       if (!stored) return null;
       const fix = withTexts(stored.fix, session.workspace.store);
       return fix.kind === 'declined' ? null : { ...fix, left: stored.left };
     });
   try {
-    return await derive(() => {
+    return await recall(() => {
       throw new NotStored();
     });
   } catch (error) {
@@ -52,7 +52,7 @@ export async function previewCompleteFix(
   const preview = await session.cache.keepResultsAcross(() =>
     planPreview(session, finding, complete, inputs),
   );
-  return derive(() => {
+  return recall(() => {
     markRead(inputs);
     return preview;
   });

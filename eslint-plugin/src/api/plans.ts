@@ -1,4 +1,6 @@
 /** Plans the fixes of a finding that a host names. These functions run inside a request of the session. */
+import { tracked } from 'lockproof-engine/caches';
+import { markRead } from 'lockproof-engine/reads';
 import { declineUnplanned, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.ts';
 import { findRacingRequest, findTokenFinding } from '../fixes/plan/lock-requests.ts';
 import { REASONS } from '../fixes/reasons.ts';
@@ -7,7 +9,6 @@ import type { Finding } from '../project/records/index.ts';
 import { respectDisableComments } from '../rules/disabled-code.ts';
 import { spanOf } from '../semantic/sources.ts';
 import { groupBy } from '../support/groups.ts';
-import { once } from '../support/once.ts';
 import { overlaps } from '../support/spans.ts';
 import type { Span } from '../support/types.ts';
 import { attempt } from '../workspace/errors.ts';
@@ -21,7 +22,7 @@ import { QueryBudgetError } from '../semantic/budget.ts';
 
 export type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
 
-const indexByOffset = once((reports: ReturnType<typeof listReports>) =>
+const indexByOffset = tracked((reports: ReturnType<typeof listReports>) =>
   groupBy(reports, ({ report }) => report.range[0]),
 );
 
@@ -67,9 +68,11 @@ export function planAllFixes(session: Session, finding: FindingId, options: Plan
 export function recallFix(session: Session, finding: FindingId): { fix: Fix; isFresh: boolean } {
   const { path, messageId, range } = finding;
   let fresh: Fix | undefined;
-  const stored = session.model.derivePlan(`fix ${messageId} ${range[0]}`, path, () =>
-    withoutTexts((fresh = planBestFix(session, finding, {}))),
-  );
+  const stored = session.model.store('movable', `fix ${messageId} ${range[0]}`, path, () => {
+    // The name holds an offset, so any edit of the file ends the plan.
+    markRead(path);
+    return withoutTexts((fresh = planBestFix(session, finding, {})));
+  });
   return { fix: fresh ?? withTexts(stored, session.workspace.store), isFresh: !!fresh };
 }
 

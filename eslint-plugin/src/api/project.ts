@@ -236,7 +236,7 @@ export class Project {
   ): Promise<CallerRace | null> {
     return this.session.run(call.path, options, () => {
       // One result serves all calls, because a key with an offset would not outlive an edit.
-      const races = this.session.model.deriveMovable(`races of ${messageId}`, call.path, () => {
+      const races = this.session.model.store('movable', `races of ${messageId}`, call.path, () => {
         const file = this.session.model.open(call.path);
         return file ? listCallerRaces(file.locks(), file.facts().sourceCode.ast, messageId) : [];
       });

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { hasTrait, isTokenAdvice, obligationRefutedBy } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { track, type Read } from 'lockproof-engine/reads';
 import { findSwallowingHandler, quoteFinding } from '../fixes/repairs/quote.ts';
 import type { FileLock } from '../locks/index.ts';
@@ -46,10 +47,8 @@ import {
 } from '../project/verdict/fragments.ts';
 import { languageOfFile } from '../workspace/languages.ts';
 import { directivesIn } from '../frontends/parse/observed.ts';
-import { defineQuery } from '../project/cache/queries.ts';
-import { once } from '../support/once.ts';
-import { lazyUntilChanged } from '../workspace/cache.ts';
 import { listInputs, pathOfInput } from '../workspace/inputs.ts';
+import { stored } from '../workspace/stored.ts';
 import { defineFact } from '../workspace/text-facts.ts';
 import { MAX_FILE_BYTES } from '../project/model.ts';
 import { LineMap } from '../frontends/parse/lines.ts';
@@ -113,14 +112,14 @@ export function summarizeFile(request: SummaryRequest, asksCallers = true): File
 type CallerGaps = readonly (readonly Gap[])[] | Error;
 
 /** The last summary of each file, so that an unchanged one is the same object. */
-const summariesOf = once<
+const summariesOf = tracked<
   Model,
   Map<string, { own: StoredResult; callerGaps: CallerGaps | null; summary: FileSummary }>
 >(() => new Map());
 
 const listGapsAtCallers = ({ model, path }: SummaryRequest): CallerGaps =>
   attempt(() =>
-    model.deriveMovable('caller gaps', path, () => {
+    model.store('movable', 'caller gaps', path, () => {
       const file = model.open(path);
       return file ? listLocks(file).map((lock) => askCallers(file, lock)) : [];
     }),
@@ -162,7 +161,7 @@ function analyzeFile(request: SummaryRequest, kind: string): StoredResult {
   const admitted = attempt(() => admit(model, path, kind));
   if (admitted instanceof Error) return failInternally(request, admitted);
   if (admitted !== 'lua' && admitted !== 'code') return admitted ?? CLEAN;
-  return model.deriveMovable(kind, path, () => {
+  return model.store('movable', kind, path, () => {
     const analysed = attempt(() => {
       const file = admitted === 'code' ? model.open(path) : null;
       return file ? analyzeWithinBudget(request, file) : analyzeLua(request, model.readCode(path));
@@ -172,9 +171,9 @@ function analyzeFile(request: SummaryRequest, kind: string): StoredResult {
 }
 
 /** How a file is to be analysed, or the result that needs no analysis. Null for a file without a lock, as most are. */
-const admit = defineQuery(
+const admit = stored(
   'admission',
-  (model, path: string, kind: string): StoredResult | 'code' | 'lua' | null => {
+  (model: Model, path: string, kind: string): StoredResult | 'code' | 'lua' | null => {
     const request = { model, path };
     const explicit = kind === 'explicitSummary';
     const { workspace } = model;
@@ -347,7 +346,7 @@ export function listReports(request: SummaryRequest, file: OpenFile): Reported<R
   const { text, comments } = directivesIn(file.sourceCode);
   const run = (): Reported<Report>[] =>
     runRules(request, text, comments, (rule, options) => runRule(rule, file, options));
-  return getOrInsert(reportsByFile, file, () => lazyUntilChanged(request.model.workspace.inputs, run))();
+  return getOrInsert(reportsByFile, file, () => tracked(run, request.model.workspace.inputs))();
 }
 
 const NAMED_RULES = defineFact('named rules', (text, path) =>

@@ -1,9 +1,9 @@
 /** A stored result keeps places, which an edit shifts. This turns them into the texts that name a line: messages, and the ids of locks. */
+import { tracked } from 'lockproof-engine/caches';
 import { idOfAnchor } from '../project/verdict/fragments.ts';
 import type { FileSummary, Finding, Location } from '../project/records/index.ts';
 import { RULE_DEFINITIONS } from '../rules/index.ts';
 import { RULE_PREFIX } from '../rules/prefix.ts';
-import { once } from '../support/once.ts';
 import { fill, inLanguage, type Text, type TextData } from '../support/text.ts';
 
 type Wording = Pick<Finding, 'harm' | 'headline' | 'message'>;
@@ -39,7 +39,7 @@ function wordMessage(template: string, data: Readonly<Record<string, string>>): 
 }
 
 /** Joins tell findings apart by identity, so a result is worded once. */
-export const wordResult = once(({ anchors, ...stored }: StoredResult): Worded => {
+export const wordResult = tracked(({ anchors, ...stored }: StoredResult): Worded => {
   const ids = new Map(anchors.map(({ id, root, place }) => [id, idOfAnchor(root, place)]));
   const word = ({ language, data, ...finding }: StoredFinding): Finding => ({
     ...finding,

@@ -106,7 +106,7 @@ export class Baseline {
       ...nameRules(finding.rule, finding.messageId),
       ...(cause && { cause }),
     }));
-    const fragments = this.#model.deriveMovable('fragments', path, () => {
+    const fragments = this.#model.store('movable', 'fragments', path, () => {
       const file = this.#model.open(path);
       const locks = file ? listLocks(file).map((lock) => describeLock(file, lock)) : [];
       return locks.map(({ key, keyPattern, uses, helperCalls }) => ({ key, keyPattern, uses, helperCalls }));

@@ -84,7 +84,7 @@ interface Examined {
 /** A file's findings with their causes. Its own lint asks too, so that a clean file is analysed once. */
 export function examineFile(model: Model, path: string, rules: EnabledRules): Examined {
   const variant = JSON.stringify(Array.from(rules, ([{ name }, options]) => [name, options]));
-  return model.deriveMovable(`examined ${variant}`, path, () => {
+  return model.store('movable', `examined ${variant}`, path, () => {
     const file = model.workspace.configOf(path).excludes(path) ? null : model.open(path);
     if (!file) return { isClean: false, findings: [], helpers: [] };
     const reports = listReports(model, file, rules);

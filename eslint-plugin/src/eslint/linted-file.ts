@@ -2,10 +2,10 @@
 import { isAbsolute } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
 import type { Rule } from 'eslint';
+import { tracked } from 'lockproof-engine/caches';
 import { mayUseRecordedHelper } from '../api/baseline/configured.ts';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.ts';
-import { lazy, once } from '../support/once.ts';
-import type { OpenFile } from '../project/interfaces.ts';
+import type { Model, OpenFile } from '../project/interfaces.ts';
 import { presetSettings } from '../rules/presets.ts';
 import type { ProjectConfig } from '../workspace/config.ts';
 import { attempt } from '../workspace/errors.ts';
@@ -17,6 +17,7 @@ import { ProjectModel } from '../project/model.ts';
 import { adaptParser, javascriptFrontend, type EslintParser } from '../frontends/parse/index.ts';
 import { parseJavaScript } from '../frontends/parse/javascript.ts';
 import { LineMap } from '../frontends/parse/lines.ts';
+import { stored } from '../workspace/stored.ts';
 import { Workspace } from '../workspace/workspace.ts';
 import { readSettings, type LockproofSettings } from '../workspace/settings.ts';
 import type { Calls, SourceCode } from '../support/types.ts';
@@ -25,7 +26,6 @@ import { Batch } from './batch.ts';
 import { IS_CI } from './ci-preset.ts';
 import { connectToCache, isRelevantText } from './stored-reports.ts';
 import { isComponent } from '../frontends/parse/components.ts';
-import { defineQuery } from '../project/cache/queries.ts';
 import { askUnreported } from './running-rules.ts';
 
 export interface LintedFile {
@@ -77,12 +77,12 @@ export function openLintedFile(context: Rule.RuleContext): LintedFile | null {
 }
 
 /** The rules that ESLint runs on a linted file, by name. */
-export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => new Map());
+export const runningRulesOf = tracked<object, Map<string, Rule.RuleContext>>(() => new Map());
 
 const NO_SETTINGS = {};
 
-const settingsByConfig = once(({ preset, settings }: ProjectConfig) =>
-  once((given: object) => readSettings({ ...presetSettings(preset), ...settings, ...given })),
+const settingsByConfig = tracked(({ preset, settings }: ProjectConfig) =>
+  tracked((given: object) => readSettings({ ...presetSettings(preset), ...settings, ...given })),
 );
 
 const mergeSettings = (config: ProjectConfig, given: unknown): LockproofSettings =>
@@ -120,7 +120,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   model.refresh();
   if (!isRelevant) return linted;
   if (!needsLinterTree(model, path, context, traits))
-    return { ...linted, open: lazy(() => model.open(path)) };
+    return { ...linted, open: tracked(() => model.open(path)) };
   const calls: Calls = [];
   const collect = (node: unknown): void => void calls.push(node as Calls[number]);
   const parsed = { path, sourceCode, calls, traits, lines: new LineMap(text) };
@@ -129,7 +129,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
 }
 
 /** A query, so that a file whose results are stored is not parsed for the answer. */
-const askParses = defineQuery('parses', (model, path: string) => !(model.parse(path) instanceof Error));
+const askParses = stored('parses', (model: Model, path: string) => !(model.parse(path) instanceof Error));
 
 /**
  * A second tree costs a second analysis, of the file and of each file whose runs go through it. So the linter's tree is used only if it
@@ -187,7 +187,7 @@ const SYNTAX_ONLY = {
   EXPERIMENTAL_useProjectService: undefined,
 };
 
-const idOfSettings = once((given: object) => JSON.stringify(given));
+const idOfSettings = tracked((given: object) => JSON.stringify(given));
 
 function findModel(current: Session, context: Rule.RuleContext, traits: Traits): ProjectModel {
   const { parser } = languageOptionsOf(context);

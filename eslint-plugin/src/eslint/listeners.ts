@@ -1,13 +1,13 @@
 /** Runs the rules on the linted file, and passes their reports to ESLint. */
 import { basename } from 'node:path';
 import type { Rule } from 'eslint';
+import { tracked } from 'lockproof-engine/caches';
 import type { Model, OpenFile } from '../project/interfaces.ts';
 import { OUTCOMES } from '../project/records/texts.ts';
 import { runLuaRule, type Message, type RuleDefinition, type RuleOptions } from '../rules/define-rule.ts';
 import { readDirectives, type Comment } from '../rules/directives.ts';
 import { resolveRule } from '../rules/levels.ts';
 import { QueryBudgetError } from '../semantic/budget.ts';
-import { lazy, once } from '../support/once.ts';
 import { fill } from '../support/text.ts';
 import { attempt, recoverFrom } from '../workspace/errors.ts';
 import { adviseByHand, adviseOnRefusal, withRepair } from './advice.ts';
@@ -40,7 +40,7 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
   return model ? { ...listeners, 'Program:exit': check } : { Chunk: check };
 }
 
-const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
+const enabledRulesOf = tracked<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
 
 /** The linted file with the rules that run on it. */
 interface Lint {
@@ -54,7 +54,7 @@ interface Lint {
 function checkFile(linted: LintedFile, rules: EnabledRules, context: Rule.RuleContext): void {
   const { model, path, settings } = linted;
   const { text, ast } = context.sourceCode;
-  const directives = lazy(() => readDirectives(text, ast.comments as Comment[], true));
+  const directives = tracked(() => readDirectives(text, ast.comments as Comment[], true));
   const isEnabled = ({ rule, range }: LintReport): boolean => !directives().isDisabled(rule, range);
   const lint = { linted, rules, text, isEnabled };
   const contexts = runningRulesOf(linted);
@@ -117,7 +117,7 @@ interface Offered extends RuleReport {
 function reportFindings(lint: Lint, model: Model, file: OpenFile, baseline: Baseline): LintReport[] {
   const { linted, rules, text, isEnabled } = lint;
   const { path } = file;
-  const listOffered = lazy((): Offered[] => {
+  const listOffered = tracked((): Offered[] => {
     const offerFix = createOffers(file);
     return listReports(model, file, rules).map((each) => {
       const { rule, report, isDisabled } = each;

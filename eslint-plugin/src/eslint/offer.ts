@@ -1,5 +1,6 @@
 /** Plans a reported finding for ESLint: the first step of a safe fix, suggestions, or what to do instead. */
 import { hasTrait, isTokenDefect } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import {
   findForeignChange,
   hasRequestsElsewhere,
@@ -14,7 +15,6 @@ import { findParserError } from '../frontends/parse/javascript.ts';
 import type { FileLock } from '../locks/index.ts';
 import type { OpenFile } from '../project/interfaces.ts';
 import { respectDisableComments } from '../rules/disabled-code.ts';
-import { once } from '../support/once.ts';
 import type { Text } from '../support/text.ts';
 import { adviseByHand, adviseOn, adviseOnRefusal } from './advice.ts';
 
@@ -55,8 +55,8 @@ function answers({ messageId, best }: Planned, { file, node, messageId: asked }:
 
 /** The returned function serves one lint of the file, because a lock's analysis may outlive an edit that outdates its plans. */
 export function createOffers(file: OpenFile): (request: FixRequest) => Offer {
-  const plansOf = once<FileLock, Planned[]>(() => []);
-  const isShared = once((lock: FileLock) => hasRequestsElsewhere(file, lock));
+  const plansOf = tracked<FileLock, Planned[]>(() => []);
+  const isShared = tracked((lock: FileLock) => hasRequestsElsewhere(file, lock));
   return (request) => {
     const { lock, messageId } = request;
     if (file.settings.fixes === 'none') return {};

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { markRead } from 'lockproof-engine/reads';
 import type { Model } from '../project/interfaces.ts';
-import { defineQuery } from '../project/cache/queries.ts';
 import { RULE_DEFINITIONS } from '../rules/index.ts';
 import { listUnreportedIds } from '../rules/unreported.ts';
+import { stored } from '../workspace/stored.ts';
 
 const unreportedIn = new WeakMap<Model, ReadonlySet<string>>();
 
@@ -22,7 +22,7 @@ export function setRunningRules(model: Model, byName: ReadonlyMap<string, unknow
 }
 
 /** Each file has an answer of its own, so that its stored results outlive the lint of a folder with other rules. */
-export const askUnreported = defineQuery<[path: string], string[]>('unreported', (model) => {
+export const askUnreported = stored<Model, [path: string], string[]>('unreported', (model) => {
   markRead(inputOfRules(model));
   return [...(unreportedIn.get(model) ?? [])];
 });

@@ -1,9 +1,9 @@
 /** Keeps the reports of unchanged files between ESLint processes. Unlike `eslint --cache`, it notices changes in other files. */
 import { isAbsolute } from 'node:path';
+import { tracked } from 'lockproof-engine/caches';
 import { markRead } from 'lockproof-engine/reads';
 import type { Model } from '../project/interfaces.ts';
 import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.ts';
-import { lazy } from '../support/once.ts';
 import { CacheFile, findCacheFolder } from '../workspace/cache-file.ts';
 import type { Workspace } from '../workspace/workspace.ts';
 import { isComponent } from '../frontends/parse/components.ts';
@@ -22,7 +22,7 @@ const MAX_MODELS = 4;
 let storage: Storage | undefined;
 
 /** ESLint tells a plugin nothing of the end of a run. */
-const saveAtExit = lazy(() =>
+const saveAtExit = tracked(() =>
   process.once('exit', () => {
     const models = [...(storage?.models.values() ?? [])];
     const bytes =
@@ -70,7 +70,7 @@ export function recallReports<Reports>(
   compute: () => Reports | null,
 ): Reports | null {
   if (!isConnected(model)) return null;
-  return model.derive('reports', `${JSON.stringify(variant)} ${path}`, () => {
+  return model.store('fixed', `reports ${JSON.stringify(variant)}`, path, () => {
     markRead(path);
     return compute();
   });

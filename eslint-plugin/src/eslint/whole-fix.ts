@@ -3,6 +3,7 @@
  * tried on the linted file in memory, and ESLint gets their end as one edit. All findings of a file share that edit: separate ones would
  * overlap at the imports, and ESLint stops after ten passes.
  */
+import { tracked } from 'lockproof-engine/caches';
 import { inFixOrder, MAX_FIXES_PER_FINDING } from '../api/fix-loop.ts';
 import { omitKnown, type PlacedFinding } from '../api/safe-fixes.ts';
 import { editBetween } from '../fixes/format.ts';
@@ -18,7 +19,6 @@ import { RULE_PREFIX } from '../rules/prefix.ts';
 import { QueryBudgetError } from '../semantic/budget.ts';
 import { spanOf } from '../semantic/sources.ts';
 import { closureOf } from '../support/groups.ts';
-import { lazy } from '../support/once.ts';
 import { overlaps } from '../support/spans.ts';
 import type { Span } from '../support/types.ts';
 import { recoverFrom } from '../workspace/errors.ts';
@@ -48,7 +48,7 @@ export function completeFixes(
   for (const group of groups)
     if (group.some(({ spansFiles }) => spansFiles)) refusals.set(group, 'spansFiles');
   const candidates = groups.filter((group) => !refusals.has(group));
-  const neighbours = lazy(() => examineNeighbours(linted, candidates.flat()));
+  const neighbours = tracked(() => examineNeighbours(linted, candidates.flat()));
   const tryGroups = (chosen: readonly Group[]): Edit | Refusal =>
     new Trial(linted, findings, chosen.flat(), neighbours()).run();
 

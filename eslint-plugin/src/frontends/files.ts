@@ -44,5 +44,5 @@ export function readNeighbours(location: SourceLocation, extension: string): Nei
   );
 }
 
-/** For `memoizeByName`. The index of a file is cached by its content, so that an entry is never stale. */
+/** For `pure`. The index of a file is cached by its content, so that an entry is never stale. */
 export const MAX_CACHED_TEXTS = 2_000;

@@ -8,8 +8,8 @@ import {
   type Command,
   type KeyNames,
 } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { isClientName } from 'lockproof-engine/vocabulary';
-import { once } from '../support/once.ts';
 import { calledOn, propertyValue, unwrap } from '../semantic/syntax/ast.ts';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { libraryOf } from '../semantic/redis/clients.ts';
@@ -52,7 +52,7 @@ export class CallDescriber {
   }
 
   /** Returns the same object for the same site. */
-  readonly describeSite: (site: Node) => MutableCall = once((site: Node): MutableCall => {
+  readonly describeSite: (site: Node) => MutableCall = tracked((site: Node): MutableCall => {
     const command = this.file.commandOf.get(site) ?? null;
     const isCall = site.type === 'CallExpression';
     const keyNode = isCall ? this.findKeyNode(site, command) : null;

@@ -43,15 +43,14 @@ export interface Model {
   parseEdited(path: string, text: string): Program | null;
   /** The caller depends on the parts of the analysis that it goes on to use. */
   open(path: string): OpenFile | null;
+  /** The answer of a function from `stored`. Its first value is a file. */
+  readonly answer: (id: string, values: readonly string[]) => unknown;
   /**
-   * Caches plain data, which outlives the trees that it came from and is stored between runs. Each `kind` has one type. Any edit of a
-   * file whose tree it has read makes it be computed again; `deriveMovable` and `defineQuery` outlive more.
+   * Stores plain data about a file whose computation needs more than strings, such as a host's request. Each `name` has one type.
+   * Unlike with `stored`, the caller depends on all that `compute` reads.
+   * @param kind `movable` data outlives more edits, but may have only the positions that `edits/move.ts` can shift
    */
-  derive<T>(kind: string, key: string, compute: () => T): T;
-  /** Like `derive`, for data about a file that has positions only in the forms that `edits/move.ts` knows. */
-  deriveMovable<T>(kind: string, path: string, compute: () => T): T;
-  /** Stores plain data of a fix plan. Its key may hold offsets, since any edit of the plan's own file ends it. */
-  derivePlan<T>(key: string, path: string, compute: () => T): T;
+  store<T>(kind: 'fixed' | 'movable', name: string, path: string, compute: () => T): T;
   /** The plans that open one file share work through caches that hang on its locks, so each depends on what the others have read. */
   trackPlan<T>(file: OpenFile, plan: () => T): T;
   /** Counts the traces of an analysis towards the size of the cache. */

@@ -1,18 +1,20 @@
 /** Keeps a project's trees, analyses and results until their inputs change. ESLint, `lockproof check` and the editor share it. */
 import { isAbsolute } from 'node:path';
 import type { SourceFile as Module, Trace } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { collect, markRead, track, untracked, type Read } from 'lockproof-engine/reads';
 import type { Model, OpenFile } from './interfaces.ts';
 import { createOpenFile } from './open-file.ts';
 import type { LockproofSettings } from '../workspace/settings.ts';
 import type { Program } from '../support/types.ts';
 import { outlineOf } from '../frontends/parse/observed.ts';
-import type { Cache } from '../workspace/cache.ts';
+import type { BoundedCache } from './cache/bounded-cache.ts';
 import { flatten, inputOfSettings, positionsIn } from '../workspace/inputs.ts';
 import { Results, type ResultsState } from '../workspace/results.ts';
+import { computeStored } from '../workspace/stored.ts';
 import { defineFact } from '../workspace/text-facts.ts';
 import { Edits, type EditsState } from './cache/edits/index.ts';
-import { evaluateQuery, keyOf, pathOfKey } from './cache/queries.ts';
+import { joinKey, splitKey } from './cache/keys.ts';
 import { attempt, HeapError } from '../workspace/errors.ts';
 import { HelperGraph, type HelpersState } from './helpers/graph.ts';
 import { languageOfFile, type LanguageId } from '../workspace/languages.ts';
@@ -20,7 +22,6 @@ import { codeOf, isComponent } from '../frontends/parse/components.ts';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.ts';
 import { grammarErrorsOf } from '../frontends/parse/javascript.ts';
 import { exceedsHeap } from '../frontends/parse/limits.ts';
-import { lazy } from '../support/once.ts';
 import { LAYOUT } from '../workspace/store.ts';
 import type { Workspace } from '../workspace/workspace.ts';
 import type { SourceFile } from '../semantic/sources.ts';
@@ -78,8 +79,8 @@ export class ProjectModel implements Model {
   readonly listUnreported: ModelOptions['listUnreported'];
   readonly checkCancelled: () => void;
   private readonly frontendFor: ModelOptions['frontendFor'];
-  private readonly parsed: Cache<SourceFile | Error>;
-  private readonly opened: Cache<OpenFile>;
+  private readonly parsed: BoundedCache<SourceFile | Error>;
+  private readonly opened: BoundedCache<OpenFile>;
   private readonly edits: Edits;
   /** What the running fix plan has read. */
   private plan: { readonly reads: Set<Read>; readonly files: Set<OpenFile> } | null = null;
@@ -99,8 +100,11 @@ export class ProjectModel implements Model {
     this.opened = createAnalysisCache(inputs, !!options.ownsProcess);
     this.edits = new Edits(workspace, (path, text) => this.parseText(path, text, 'compare'));
     this.results = new Results(inputs, {
-      evaluate: (key) => evaluateQuery(this, key),
-      move: (result, since) => this.edits.move(result, pathOfKey(result.key), since),
+      evaluate: (key) => {
+        const [id = '', ...values] = splitKey(key);
+        return computeStored(this, id, values);
+      },
+      move: (result, since) => this.edits.move(result, splitKey(result.key)[1] ?? '', since),
     });
   }
 
@@ -180,19 +184,12 @@ export class ProjectModel implements Model {
     return !parsed || parsed instanceof Error ? null : { path, program: parsed.sourceCode.ast };
   }
 
-  derive<T>(kind: string, key: string, compute: () => T): T {
-    return this.results.get('fixed', `${kind} ${key}`, compute);
+  answer(id: string, values: readonly string[]): unknown {
+    return this.results.get('query', joinKey(id, values), () => computeStored(this, id, values));
   }
 
-  deriveMovable<T>(kind: string, path: string, compute: () => T): T {
-    return this.results.get('movable', keyOf(kind, path), compute);
-  }
-
-  derivePlan<T>(key: string, path: string, compute: () => T): T {
-    return this.deriveMovable(key, path, () => {
-      markRead(path);
-      return compute();
-    });
+  store<T>(kind: 'fixed' | 'movable', name: string, path: string, compute: () => T): T {
+    return this.results.get(kind, joinKey(name, [path]), compute);
   }
 
   trackPlan<T>(file: OpenFile, plan: () => T): T {
@@ -246,7 +243,7 @@ export class ProjectModel implements Model {
     // The caches that hang on the generation would keep the evicted analyses alive.
     if (wasFull) this.current = null;
     // Traces hold nodes of imported files, which must not be parsed a second time while they live.
-    const held = lazy(() => opened.listReads());
+    const held = tracked(() => opened.listReads());
     if (parsed.trim((path) => held().has(positionsIn(path)))) this.current = null;
     if (parsed.isFull()) {
       opened.clear();

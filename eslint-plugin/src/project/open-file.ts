@@ -1,8 +1,8 @@
 /** Opens a file for analysis. Everything is computed on first use and shared by all rules and fixes. */
 import type { Host } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { markRead, track, type Read } from 'lockproof-engine/reads';
 import { findLocks, type Locks } from '../locks/index.ts';
-import { lazy } from '../support/once.ts';
 import { findAnnotation } from '../semantic/syntax/annotations.ts';
 import { namesOwnModule } from '../workspace/resolver.ts';
 import { listFilesNaming } from './helpers/naming-files.ts';
@@ -31,20 +31,20 @@ import { maySupply } from './cache/source-file.ts';
 /** @param reads collects the inputs that the analysis depends on */
 export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read>): OpenFile {
   const { path, facts, traits } = source;
-  const tracked = <T>(compute: () => T): (() => T) => {
-    const memoized = lazy(compute);
+  const lazyPart = <T>(compute: () => T): (() => T) => {
+    const memoized = tracked(compute);
     const own = new Set<Read>();
     reads.add(own);
     return () => track(own, memoized);
   };
-  const localHost = lazy(() => createHost(model, source));
+  const localHost = tracked(() => createHost(model, source));
   const analyze = (given: Host, earlier?: Locks): Locks => {
     const found = findLocks(facts(), given, earlier);
     model.retain(path, found.analysis.traces);
     return found;
   };
-  const localLocks = tracked(() => analyze(localHost()));
-  const host = tracked((): Host => {
+  const localLocks = lazyPart(() => analyze(localHost()));
+  const host = lazyPart((): Host => {
     const crossFile = findCrossFileFacts(model, file);
     const dataKeys = findDataKeys(model, file, crossFile?.taken);
     const confirmed = findConfirmedByCallers(model, file);
@@ -63,7 +63,7 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
       releasesByCallers,
     };
   });
-  const locks = tracked((): Locks => {
+  const locks = lazyPart((): Locks => {
     const found = host() === localHost() ? localLocks() : analyze(host(), localLocks());
     return withHelperDefects(file, withoutGeneralWrappers(file, withoutUnusedFallbacks(file, found)));
   });
@@ -77,7 +77,9 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
     host,
     recordOf: (lock) => crossCheck(model, describeLock(file, lock), path),
     recall: (key, compute) =>
-      model.derivePlan(`plan ${key}`, path, () => {
+      model.store('movable', `plan ${key}`, path, () => {
+        // The key may hold offsets, so any edit of the file ends the result.
+        markRead(path);
         markRead(reads);
         return model.trackPlan(file, compute);
       }),

@@ -1,9 +1,9 @@
 /** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
 import type { Defect, Finding } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { luaLanguage } from '../frontends/lua/language.ts';
 import type { FileLock, Locks } from '../locks/index.ts';
 import { locate, sourceOf } from '../semantic/sources.ts';
-import { once } from '../support/once.ts';
 import { readDirectives } from './directives.ts';
 import { describeKey, describeUnnamedKey } from './messages.ts';
 import { modelOf } from '../project/cache/source-file.ts';
@@ -185,7 +185,7 @@ function isCauseDisabled(name: string, { cause, luaCause }: Report, { project }:
   return parsed.ok && readDirectives(body, parsed.ast.comments).isDisabled(name, luaCause.range);
 }
 
-const directivesOf = once((code: SourceCode) => {
+const directivesOf = tracked((code: SourceCode) => {
   const { text, comments } = directivesIn(code);
   return readDirectives(text, comments);
 });

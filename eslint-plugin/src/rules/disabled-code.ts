@@ -1,7 +1,7 @@
 /** One fix serves all findings of a lock, so it can rewrite a command whose own finding the user has disabled. */
+import { tracked } from 'lockproof-engine/caches';
 import { runRule } from './define-rule.ts';
 import type { Fix, Rewrite } from '../fixes/result.ts';
-import { once } from '../support/once.ts';
 import type { OpenFile } from '../project/interfaces.ts';
 import { RULE_DEFINITIONS } from './index.ts';
 import type { Text } from '../support/text.ts';
@@ -13,7 +13,7 @@ const EDITS_DISABLED_CODE: Text = {
   zh: '同时会修改已用注释屏蔽了问题的代码',
 };
 
-const listDisabledRanges = once((file: OpenFile): Range[] => {
+const listDisabledRanges = tracked((file: OpenFile): Range[] => {
   const { text, ast } = file.facts().sourceCode;
   const { mayDisable, findDisabledRule } = readDirectives(text, ast.comments);
   return (mayDisable ? RULE_DEFINITIONS : []).flatMap((rule) =>

@@ -1,11 +1,11 @@
 import { findTtlArguments, localSite, SHORTEST_TTL_MS, type Finding } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { defineRule, strictCheck } from './define-rule.ts';
 import { distinct } from '../support/groups.ts';
 import type { Locks } from '../locks/index.ts';
 import { scenarioRace } from '../locks/race-scenarios.ts';
 import { quote } from './messages.ts';
 import { maxDurationMsOf } from '../semantic/effects/max-duration.ts';
-import { lazy } from '../support/once.ts';
 import type { Text, TextData } from '../support/text.ts';
 import type { Node } from '../support/types.ts';
 
@@ -99,7 +99,7 @@ export default defineRule({
     problemsOf('timestampTtl').forEach(report);
     const p99 = Number(options.p99Ms);
     const readsLimit = !language && (options.checkLongTtl === true || options.checkMaxDuration === true);
-    const limitOf = lazy(() => (readsLimit ? maxDurationMsOf(sourceCode.ast) : null));
+    const limitOf = tracked(() => (readsLimit ? maxDurationMsOf(sourceCode.ast) : null));
     for (const { node, lock, acquire, ms, run } of listConstantTtls(locks)) {
       if (wrongUnits.some((problem) => problem.lock === lock)) continue;
       const reportAt = (site: Node, messageId: LengthMessage, data: TextData): void => {

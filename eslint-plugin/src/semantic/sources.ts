@@ -1,10 +1,10 @@
 /** Every node of a parsed file leads back to that file and its project, so queries across files take nodes alone. */
+import { tracked } from 'lockproof-engine/caches';
 import { defineScan } from 'lockproof-engine/scans';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { ParsedFile } from '../frontends/parse/index.ts';
 import type { Location } from '../frontends/parse/lines.ts';
 import { enter } from '../frontends/parse/observed.ts';
-import { lazy, once } from '../support/once.ts';
 import type { Node, Program, SourceCode, Span } from '../support/types.ts';
 import { walk } from '../support/walk.ts';
 import { recoverFrom } from '../workspace/errors.ts';
@@ -41,7 +41,7 @@ export interface Sources {
   readonly filesContaining: (text: string, filter?: TextFilter) => string[];
   /** The same without the tests that are not analysed, which then need not be read. */
   readonly codeContaining: (text: string, filter?: TextFilter) => string[];
-  /** The stored answer of a search from `defineSearch`. */
+  /** The answer of a function from `stored`, which is the same for all files of the repository. */
   readonly answer: (id: string, values: readonly string[]) => unknown;
   /** Tests the text of one file. */
   readonly passes: (path: string, filter: TextFilter) => boolean;
@@ -92,7 +92,7 @@ export function isTypeScript(node: Node): boolean {
 export const importsReach = (node: Node): Reach => (fileOf(node).settings.imports ? IMPORTS : FILE);
 
 /** The node and everything below it, in source order. The caller depends on every function in it; a scan such as `nodesOfType` is cheaper. */
-export const nodesIn: (root: Node) => readonly Node[] = once((root: Node): readonly Node[] => {
+export const nodesIn: (root: Node) => readonly Node[] = tracked((root: Node): readonly Node[] => {
   const nodes: Node[] = [];
   walk(root, sourceOf(root).visitorKeys, (node) => void nodes.push(node));
   return nodes;
@@ -165,7 +165,7 @@ export const trySearch = <Result>(search: () => Result): Result | null =>
 
 /** Runs a search on first use. One that is too large is not tried again, since it is the costliest of all. */
 export function lazySearch<Result>(search: () => Result): () => Result {
-  const outcome = lazy(() => {
+  const outcome = tracked(() => {
     try {
       return search();
     } catch (error) {

@@ -2,12 +2,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { tracked } from 'lockproof-engine/caches';
 import { INSTALL_FOLDER } from '../install-folder.ts';
-import { lazy } from './once.ts';
 import type { Text } from './text.ts';
 
 /** The language server bundles the plugin and keeps the pages in `rules/`. */
-const findPages = lazy(() => {
+const findPages = tracked(() => {
   const packaged = join(INSTALL_FOLDER, '../docs/rules');
   return pathToFileURL(existsSync(packaged) ? packaged : join(INSTALL_FOLDER, 'rules')).href;
 });

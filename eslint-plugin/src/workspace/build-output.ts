@@ -1,8 +1,8 @@
 /** Recognises the files that TypeScript has compiled from the project's own sources. The next build would overwrite a fix there. */
 import { dirname, join, resolve, sep } from 'node:path';
+import { tracked } from 'lockproof-engine/caches';
 import type { Inputs } from './inputs.ts';
 import { attemptOr } from './errors.ts';
-import { LayoutCache } from './layout-cache.ts';
 import type { FileStore } from './store.ts';
 import { parseConfig } from './tsconfig.ts';
 
@@ -19,11 +19,11 @@ const OUTPUT_EXTENSION = /\.([cm]?)jsx?$/;
 
 export class BuildOutput {
   private readonly store: FileStore;
-  private readonly builds: LayoutCache<readonly Build[]>;
+  private readonly buildsAround: (folder: string) => readonly Build[];
 
   constructor(store: FileStore, inputs: Inputs) {
     this.store = store;
-    this.builds = new LayoutCache(inputs);
+    this.buildsAround = tracked((folder: string) => this.findBuilds(folder), inputs);
   }
 
   /** True for a file in an `outDir` whose source exists. Hand-written files may stand beside it. */
@@ -40,16 +40,14 @@ export class BuildOutput {
     });
   }
 
-  private buildsAround(folder: string): readonly Build[] {
-    return this.builds.get(folder, () => {
-      const names = this.store.isFile(join(folder, 'tsconfig.json'))
-        ? this.store.listFolder(folder, /^tsconfig.*\.json$/)
-        : [];
-      const own = names.flatMap(
-        (name) => attemptOr(null, () => readBuild(this.store, join(folder, name))) ?? [],
-      );
-      return dirname(folder) === folder ? own : [...own, ...this.buildsAround(dirname(folder))];
-    });
+  private findBuilds(folder: string): readonly Build[] {
+    const names = this.store.isFile(join(folder, 'tsconfig.json'))
+      ? this.store.listFolder(folder, /^tsconfig.*\.json$/)
+      : [];
+    const own = names.flatMap(
+      (name) => attemptOr(null, () => readBuild(this.store, join(folder, name))) ?? [],
+    );
+    return dirname(folder) === folder ? own : [...own, ...this.buildsAround(dirname(folder))];
   }
 }
 

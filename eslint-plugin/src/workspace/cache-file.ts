@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { tracked } from 'lockproof-engine/caches';
 import { INSTALL_FOLDER, IS_SOURCE } from '../install-folder.ts';
-import { lazy } from '../support/once.ts';
 import { digestOf } from './digest.ts';
 import { attempt, attemptOr } from './errors.ts';
 import { changedAt, namesIn } from './files.ts';
@@ -32,7 +32,7 @@ export function findCacheFolder(homes: readonly string[]): string | undefined {
 const LOADED_AT = Date.now();
 
 /** Two builds may have one version number, so the code itself is hashed. */
-const identifyBuild = lazy(() => {
+const identifyBuild = tracked(() => {
   const names = IS_SOURCE
     ? globSync('../{engine,src}/**/*.ts', { cwd: INSTALL_FOLDER })
     : namesIn(INSTALL_FOLDER).filter((name) => name.endsWith('.js'));

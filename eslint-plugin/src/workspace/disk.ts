@@ -1,6 +1,6 @@
 /** The system calls behind the `FileStore`. */
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
-import { lazy } from '../support/once.ts';
+import { tracked } from 'lockproof-engine/caches';
 
 /** Larger files are not read at all. */
 const MAX_READ_BYTES = 64 * 1024 * 1024;
@@ -51,7 +51,7 @@ export function readFileBytes(path: string, stamp: Stamp | null): Buffer | ReadF
 }
 
 /** Allocating a buffer for each file costs more than reading it. */
-const sharedBuffer = lazy(() => Buffer.allocUnsafeSlow(2 ** 20));
+const sharedBuffer = tracked(() => Buffer.allocUnsafeSlow(2 ** 20));
 
 function readBytes(path: string, size: number): Buffer {
   const buffer = sharedBuffer();

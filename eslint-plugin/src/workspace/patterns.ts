@@ -1,6 +1,6 @@
 /** Matches paths against patterns in the format of `.gitignore`. */
 import { join, sep } from 'node:path';
-import { lazy } from '../support/once.ts';
+import { tracked } from 'lockproof-engine/caches';
 import { escapeRegExp } from '../support/regexp.ts';
 import { vendor } from '../support/vendor.ts';
 
@@ -10,7 +10,7 @@ export type PathMatcher = (path: string) => boolean | null;
 /** Compiles `.gitignore` patterns for the absolute paths below `folder`. */
 export function compilePatterns(folder: string, patterns: string | readonly string[]): PathMatcher {
   const lines = typeof patterns === 'string' ? patterns.split(/\r?\n/) : patterns;
-  const rules = lazy(() => vendor.ignore()({ allowRelativePaths: true, ignoreCase: false }).add(patterns));
+  const rules = tracked(() => vendor.ignore()({ allowRelativePaths: true, ignoreCase: false }).add(patterns));
   // The library tries every pattern on every path, and few paths match one.
   const mayMatch = new RegExp(lines.flatMap((line) => toNecessaryText(line) ?? []).join('|'), 's');
   const start = join(folder, sep).length;

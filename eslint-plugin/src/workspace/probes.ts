@@ -1,10 +1,10 @@
 /** Questions to the disk other than a file's text or existence. A store keeps the answers, and asks again to notice a change. */
 import { dirname, resolve } from 'node:path';
+import { tracked } from 'lockproof-engine/caches';
 import { digestOf } from './digest.ts';
 import { diskObserver, namesIn, readText, realPath } from './files.ts';
 import { DEPENDENCY_FIELDS, isObject, jsonAt, parseJsonObject, type JsonFile } from './json.ts';
 import { isTracked } from './tracked.ts';
-import { once } from '../support/once.ts';
 
 /** The fields of a `package.json` that nothing reads, or that have a probe of their own. A reader of its text depends on all of it. */
 const UNREAD_FIELDS = new Set([
@@ -32,7 +32,7 @@ const UNREAD_FIELDS = new Set([
 const listLinks = (ranges: unknown): unknown =>
   Object.entries(isObject(ranges) ? ranges : {}).filter(([, range]) => /^(?:file|link):/.test(String(range)));
 
-const describeManifest = once(({ path, json }: JsonFile): string => {
+const describeManifest = tracked(({ path, json }: JsonFile): string => {
   // Only the version of an installed package tells how a client behaves.
   const isRead = (name: string): boolean =>
     name === 'version' ? /[\\/]node_modules[\\/]/.test(path) : !UNREAD_FIELDS.has(name);

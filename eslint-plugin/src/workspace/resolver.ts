@@ -2,13 +2,12 @@
 import fs from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { tracked } from 'lockproof-engine/caches';
 import { markRead, untracked } from 'lockproof-engine/reads';
 import { distinct, getOrInsert } from '../support/groups.ts';
-import { lazy } from '../support/once.ts';
 import { canonicalPath } from './canonical-path.ts';
 import { stripBom } from './encoding.ts';
 import type { Inputs } from './inputs.ts';
-import { LayoutCache } from './layout-cache.ts';
 import { foldersAbove, realPath } from './files.ts';
 import { isObject, jsonAt, parseJsonc, parseJsonObject } from './json.ts';
 import { languageOfFile, LANGUAGES, needsFrontend } from './languages.ts';
@@ -30,7 +29,7 @@ const createFileSystem = () => ({
   readJsonSync: (path: string) => jsonAt(path)?.json ?? parseJsonc(stripBom(fs.readFileSync(path, 'utf8'))),
 });
 
-const packageResolver = lazy(() =>
+const packageResolver = tracked(() =>
   vendor.resolve().ResolverFactory.createResolver({
     fileSystem: createFileSystem(),
     useSyncFileSystemCalls: true,
@@ -69,9 +68,10 @@ export class ModuleResolver {
   private readonly resolutions = new Map<string, Resolution>();
   private readonly byImporter = new Map<string, Map<string, Resolution | null>>();
   private readonly inPackages = new Map<string, string | null>();
-  private readonly nearest: LayoutCache<string | null>;
-  private readonly aliases: LayoutCache<AliasMatcher>;
-  private readonly manifests: LayoutCache<Readonly<Record<string, unknown>>>;
+  /** Takes a folder and the names to look for in it and above it, with null characters between them. */
+  private readonly nearest: (query: string) => string | null;
+  private readonly aliasesOf: (config: string) => AliasMatcher;
+  private readonly readManifest: (folder: string) => Readonly<Record<string, unknown>>;
   /** Those of earlier runs, which are needed only when a source file comes or goes. */
   private stored: ResolverState = [];
 
@@ -80,9 +80,15 @@ export class ModuleResolver {
     this.store = store;
     this.inputs = inputs;
     this.listPackages = listPackages;
-    this.nearest = new LayoutCache(inputs);
-    this.aliases = new LayoutCache(inputs);
-    this.manifests = new LayoutCache(inputs);
+    this.nearest = tracked((query: string) => {
+      const [folder = '', ...names] = query.split('\0');
+      return names.map((name) => join(folder, name)).find(store.exists) ?? this.findNearest(folder, names);
+    }, inputs);
+    this.aliasesOf = tracked((config: string) => readAliases(store, config), inputs);
+    this.readManifest = tracked((folder: string) => {
+      const path = join(folder, 'package.json');
+      return (store.isFile(path) ? parseJsonObject(store.readProbed('manifest', path)) : null) ?? {};
+    }, inputs);
   }
 
   /** The interpreter asks for one import in every run, so the answer is also kept by file, where no path has to be built. */
@@ -166,7 +172,7 @@ export class ModuleResolver {
   private resolveAlias(from: string, specifier: string): string | null {
     const config = this.findNearest(from, ['tsconfig.json', 'jsconfig.json']);
     if (config === null) return null;
-    const match = this.aliases.get(config, () => readAliases(this.store, config));
+    const match = this.aliasesOf(config);
     return this.findSource(match(specifier).map((path) => join(path)));
   }
 
@@ -271,20 +277,6 @@ export class ModuleResolver {
 
   private findNearest(from: string, names: readonly string[]): string | null {
     const folder = dirname(from);
-    if (folder === from) return null;
-    return this.nearest.get(
-      `${folder}\n${names.join()}`,
-      () =>
-        names.map((name) => join(folder, name)).find(this.store.exists) ?? this.findNearest(folder, names),
-    );
-  }
-
-  private readManifest(folder: string): Readonly<Record<string, unknown>> {
-    return this.manifests.get(folder, () => {
-      const path = join(folder, 'package.json');
-      return (
-        (this.store.isFile(path) ? parseJsonObject(this.store.readProbed('manifest', path)) : null) ?? {}
-      );
-    });
+    return folder === from ? null : this.nearest([folder, ...names].join('\0'));
   }
 }

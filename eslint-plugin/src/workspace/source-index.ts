@@ -4,9 +4,9 @@
  */
 import { basename, dirname, extname, isAbsolute } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { tracked } from 'lockproof-engine/caches';
 import { markRead, recall, remember, type Remembered } from 'lockproof-engine/reads';
 import { addTo, closureOf, getOrInsert } from '../support/groups.ts';
-import { Cache } from './cache.ts';
 import { inputOfFact, type Inputs } from './inputs.ts';
 import { isScript } from './languages.ts';
 import type { ModuleResolver } from './resolver.ts';
@@ -42,6 +42,8 @@ export type IndexState = ReadonlyMap<string, Facts>;
 
 export class SourceIndex {
   readonly searches: Searches;
+  /** A module, and all those whose exports it passes on. */
+  readonly modulesBehind: (path: string) => ReadonlySet<string>;
   private readonly store: FileStore;
   private readonly inputs: Inputs;
   private readonly resolver: ModuleResolver;
@@ -49,15 +51,18 @@ export class SourceIndex {
   /** Resolved, so they also depend on which files exist. */
   private readonly imports = new Map<string, Remembered<readonly string[]>>();
   private readonly passed = new WeakMap<TextFact<unknown>, WeakMap<Facts, boolean>>();
-  private readonly exportedNames: Cache<ReadonlySet<string> | null>;
-  private readonly passedOn: Cache<ReadonlySet<string>>;
+  /** Null if a module may export any name. */
+  private readonly exportedNames: (path: string) => ReadonlySet<string> | null;
 
   constructor(store: FileStore, inputs: Inputs, resolver: ModuleResolver) {
     this.store = store;
     this.inputs = inputs;
     this.resolver = resolver;
-    this.exportedNames = new Cache(inputs, Infinity);
-    this.passedOn = new Cache(inputs, Infinity);
+    this.modulesBehind = tracked((path: string) => this.follow(path, RE_EXPORTS), inputs);
+    this.exportedNames = tracked((path: string) => {
+      const lists = [...this.follow(path, STARS)].map((each) => this.read(each, NAMES));
+      return lists.includes(null) ? null : new Set(lists.flatMap((list) => [...(list ?? [])]));
+    }, inputs);
     this.searches = new Searches(store, inputs, (path, filter) => this.testFilter(path, filter));
   }
 
@@ -89,18 +94,9 @@ export class SourceIndex {
     );
   }
 
-  /** A module, and all those whose exports it passes on. */
-  modulesBehind(path: string): ReadonlySet<string> {
-    return this.passedOn.get(path, () => this.follow(path, RE_EXPORTS));
-  }
-
   /** False if neither a module nor those behind its `export *` have the export. */
   mayExport(path: string, name: string): boolean {
-    const names = this.exportedNames.get(path, () => {
-      const lists = [...this.follow(path, STARS)].map((each) => this.read(each, NAMES));
-      return lists.includes(null) ? null : new Set(lists.flatMap((list) => [...(list ?? [])]));
-    });
-    return names?.has(name) ?? true;
+    return this.exportedNames(path)?.has(name) ?? true;
   }
 
   /** The specifiers of a module's `export *`. */

@@ -1,8 +1,8 @@
 /** What is known of a project without parsing code: files, imports, configuration and the index. */
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { tracked } from 'lockproof-engine/caches';
 import { markRead, untracked } from 'lockproof-engine/reads';
-import { once } from '../support/once.ts';
 import { canonicalPath } from './canonical-path.ts';
 import { diskObserver } from './files.ts';
 import type { SearchesState, SearchScope } from './searches.ts';
@@ -10,7 +10,6 @@ import { SourceIndex, type IndexState, type TextFilter } from './source-index.ts
 import { TestFiles, USES_TEST_FRAMEWORK, type TestImports } from './test-files.ts';
 import { BuildOutput } from './build-output.ts';
 import { Inputs } from './inputs.ts';
-import { LayoutCache } from './layout-cache.ts';
 import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.ts';
 import { forgetManifests } from './json.ts';
 import { ModuleResolver, type ResolverState } from './resolver.ts';
@@ -42,9 +41,9 @@ export const IMPORTS = '<imports>';
 /** The input that stands for the list of files in languages that are not analysed. */
 const FOREIGN_SOURCES = '<foreign sources>';
 
-const sourcesOf = once(({ sources }: Listing) => new Set(sources));
+const sourcesOf = tracked(({ sources }: Listing) => new Set(sources));
 
-const linksOf = once(({ folders }: Repository) =>
+const linksOf = tracked(({ folders }: Repository) =>
   [...(folders ?? [])].flatMap(([folder, { links }]) => links.map((name) => join(folder, name))),
 );
 
@@ -82,12 +81,15 @@ export class Workspace {
   /** By repository. Searches leave the tests out, so the files in `used` are part of the layout. */
   private readonly testUses = new Map<string, TestUses>();
   private readonly configSchema: () => Schema;
-  private readonly repositories = new LayoutCache<string | null>(this.inputs);
+  private readonly repositoryIn = tracked((folder: string): string | null => {
+    const file = join(folder, CONFIG_FILE);
+    return findRepository(this.store, file, this.rootOf(file));
+  }, this.inputs);
   /** By folder. Results depend on their sources only through searches, so a new file invalidates few of them. */
   private readonly listings = new Map<string, Repository>();
   /** By repository, its listing together with those of the editor's folders. */
   private readonly merged = new Map<string | null, Repository>();
-  private readonly configs = new LayoutCache<ProjectConfig>(this.inputs);
+  private readonly configIn = tracked((folder: string) => this.findConfig(folder), this.inputs);
   private polledAt = performance.now();
   private pollDuration = 0;
 
@@ -138,15 +140,7 @@ export class Workspace {
 
   /** The nearest `lockproof.config.json` above a file. @throws ConfigError */
   configOf(path: string): ProjectConfig {
-    if (!isAbsolute(path)) return NO_CONFIG;
-    return this.configs.get(dirname(path), () => {
-      const folder = dirname(path);
-      if (folder === path) return NO_CONFIG;
-      const file = join(folder, CONFIG_FILE);
-      return this.store.isFile(file)
-        ? readConfig(this.store, file, this.configSchema())
-        : this.configOf(folder);
-    });
+    return isAbsolute(path) ? this.configIn(dirname(path)) : NO_CONFIG;
   }
 
   /** @param text spares a host that has read the file the look at the rest of the repository, for most tests */
@@ -200,6 +194,12 @@ export class Workspace {
     return true;
   }
 
+  private findConfig(folder: string): ProjectConfig {
+    const file = join(folder, CONFIG_FILE);
+    if (this.store.isFile(file)) return readConfig(this.store, file, this.configSchema());
+    return dirname(folder) === folder ? NO_CONFIG : this.configIn(dirname(folder));
+  }
+
   private compareWithDisk(): void {
     const start = performance.now();
     this.invalidate();
@@ -236,7 +236,7 @@ export class Workspace {
   /** True for a file outside the root that a symbolic link makes a part of it. Its callers are then in the root too. */
   private isLinkedIn(path: string): boolean {
     if (isWithin(path, this.root) || !this.store.isOnDisk(path)) return false;
-    const home = this.repositoryOf(join(this.root, CONFIG_FILE));
+    const home = this.repositoryIn(this.root);
     return (
       home !== this.repositoryOf(path) &&
       linksOf(this.listFolder(home)).some((link) =>
@@ -305,7 +305,7 @@ export class Workspace {
 
   /** A folder is listed apart from its repository, whose `.gitignore` may exclude it. The home folder has neither. */
   private rootsOf(folder: string): string[] {
-    const repository = this.repositoryOf(join(folder, CONFIG_FILE));
+    const repository = this.repositoryIn(folder);
     return repository === null ? [] : [repository, folder];
   }
 
@@ -314,6 +314,6 @@ export class Workspace {
   }
 
   private repositoryOf(path: string): string | null {
-    return this.repositories.get(dirname(path), () => findRepository(this.store, path, this.rootOf(path)));
+    return this.repositoryIn(dirname(path));
   }
 }

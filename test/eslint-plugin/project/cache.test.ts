@@ -4,9 +4,9 @@ import { basename } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { CancelledError } from 'eslint-plugin-lockproof/project';
 import { assert, expect, test } from 'vitest';
+import { tracked } from 'lockproof-engine/caches';
 import { markRead } from 'lockproof-engine/reads';
-import { once } from '../../../eslint-plugin/src/support/once.ts';
-import { Cache } from '../../../eslint-plugin/src/workspace/cache.ts';
+import { BoundedCache } from '../../../eslint-plugin/src/project/cache/bounded-cache.ts';
 import { Inputs } from '../../../eslint-plugin/src/workspace/inputs.ts';
 import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
 
@@ -101,29 +101,37 @@ test('a plan that is cancelled early or late leaves the next plan whole', async 
 });
 
 test('a full cache evicts the least recently used entries', () => {
-  const cache = new Cache<string>(new Inputs(), 3);
+  const cache = new BoundedCache<string>(new Inputs(), 3, () => 1, 3);
   for (const key of 'abcad') cache.get(key, () => 'kept');
   cache.trim();
   expect(['a', 'b', 'd'].map((key) => cache.get(key, () => 'evicted'))).toEqual(['kept', 'evicted', 'kept']);
 });
 
-test('a computation depends on what was read for the memoized values that it reuses, and on no others', () => {
+test('a computation depends on what was read for the tracked values that it reuses, and on no others', () => {
   const inputs = new Inputs();
-  const cache = new Cache<string>(inputs, Infinity);
   const [shared, own] = [{ input: 'shared' }, { input: 'own' }];
-  const read = once(({ input }: { input: string }) => {
-    markRead(input);
-    return 'kept';
-  });
-  cache.get('first', () => read(shared));
-  cache.get('unrelated', () => read(own));
-  cache.get('second', () => read(shared));
+  const read = tracked(({ input }: { input: string }) => markRead(input));
+  let round = 'kept';
+  const ask = tracked((key: string) => {
+    read(key === 'unrelated' ? own : shared);
+    return round;
+  }, inputs);
+  const askAll = () => ['first', 'unrelated', 'second'].map((key) => ask(key));
+  askAll();
+  round = 'new';
+  expect(askAll()).toEqual(['kept', 'kept', 'kept']);
   inputs.markChanged('shared');
-  expect(['first', 'unrelated', 'second'].map((key) => cache.get(key, () => 'new'))).toEqual([
-    'new',
-    'kept',
-    'new',
-  ]);
+  expect(askAll()).toEqual(['new', 'kept', 'new']);
+});
+
+test('a tracked value is computed once, unless its computation throws', () => {
+  let calls = 0;
+  const value = tracked(() => {
+    if (++calls === 1) throw new Error('cancelled');
+    return calls;
+  });
+  expect(value).toThrow('cancelled');
+  expect([value(), value()]).toEqual([2, 2]);
 });
 
 test('an edit of an unrelated lock keeps the summary of another', async () => {

@@ -1,13 +1,13 @@
 /** The cache of trees and analyses, with a capacity of 4 entries that may grow to 10. */
 import { expect, test } from 'vitest';
-import { Cache } from '../../../eslint-plugin/src/workspace/cache.ts';
+import { BoundedCache } from '../../../eslint-plugin/src/project/cache/bounded-cache.ts';
 import type { Inputs } from '../../../eslint-plugin/src/workspace/inputs.ts';
 
 const UNCHANGED = { revision: 0, hasChanged: () => false } as unknown as Inputs;
 
 /** Returns a request for a range of keys, which tells how many of them it had to compute. */
 function setUpCache(): (from: number, to: number) => number {
-  const cache = new Cache<number>(UNCHANGED, 4, () => 1, 10);
+  const cache = new BoundedCache<number>(UNCHANGED, 4, () => 1, 10);
   return (from, to) => {
     let computed = 0;
     cache.trim();

@@ -3,6 +3,7 @@
  *
  * B holds the key for the first attempt only. Each timer that is pending before the retry then gets a run in which it fires first.
  */
+import { tracked } from '../../caches.ts';
 import { commonCall, locateEvent } from '../../explore/call-stack.ts';
 import { namesKey } from '../../explore/commands.ts';
 import { withLockBudget } from '../../explore/path.ts';
@@ -12,7 +13,6 @@ import type { TraceEvent } from '../../interpreter/run.ts';
 import { derivesFrom, isClock, leavesOf } from '../../interpreter/values.ts';
 import { runContended } from '../../lock/contended-run.ts';
 import { listKeyUses } from '../../lock/uses.ts';
-import { once } from '../../memoize.ts';
 import type { KeyState } from '../../models/redis/server.ts';
 import type { Node } from '../../syntax.ts';
 import { reportOrder, siteIn, type Section } from '../section/section.ts';
@@ -63,7 +63,7 @@ function listAbandonedWaits(section: Section): { site: Node; faultTrace: Trace }
 }
 
 /** Many paths reach one acquire in the same way. They wait alike, so the runs of one of them clear all. */
-const clearedWays = once<AnalysisContext, Set<string>>(() => new Set());
+const clearedWays = tracked<AnalysisContext, Set<string>>(() => new Set());
 
 /** The calls that lead to the acquire, the timers of the path, and whether it releases. A recursion adds nothing. */
 function idOfWay({ keyState, baselineTrace, release }: Section): string {

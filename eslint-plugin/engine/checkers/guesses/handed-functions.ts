@@ -1,11 +1,11 @@
 /** A function that was handed to unread code, and has not run, may do anything that its body does. */
+import { tracked } from '../../caches.ts';
 import { callStack, type Located } from '../../explore/call-stack.ts';
 import { listCaptured } from '../../interpreter/calls.ts';
 import { somePart, type Function, type Guess, type Value } from '../../interpreter/values.ts';
 import { resultShapeOf } from '../../knowledge/result-wrappers.ts';
 import { commandsOn } from '../../lock/key-on-path.ts';
 import { isDetached, promiseUseOf } from '../../lock/promise-use.ts';
-import { once } from '../../memoize.ts';
 import type { Command } from '../../models/redis/server.ts';
 import { lastName } from '../../syntax.ts';
 import type { Runs } from './runs.ts';
@@ -16,7 +16,7 @@ const MAX_DEPTH = 6;
  * The functions within reach of an unread call that the run has not called for it. A call that is waited for also reaches those that its
  * receiver was given, as `fire` does in `await new Breaker(work).fire()`.
  */
-export const listIdleFunctions = once(({ inputs, called = [], site }: Guess): Function[] => {
+export const listIdleFunctions = tracked(({ inputs, called = [], site }: Guess): Function[] => {
   const found: Function[] = [];
   const note = (part: Value): boolean => {
     if (part.kind === 'function' && !called.includes(part)) found.push(part);

@@ -1,4 +1,5 @@
 /** The two runs behind a violation, and the unread code that can tell them apart. */
+import { tracked } from '../../caches.ts';
 import type { Trace } from '../../explore/trace.ts';
 import { isArgument } from '../../interpreter/approximations.ts';
 import type { Branch } from '../../interpreter/run.ts';
@@ -8,7 +9,6 @@ import { runContended } from '../../lock/contended-run.ts';
 import type { KeyOnPath } from '../../lock/key-on-path.ts';
 import { promiseUseOf } from '../../lock/promise-use.ts';
 import { listWork, mayChangeData } from '../../lock/work.ts';
-import { once } from '../../memoize.ts';
 import type { Witness } from '../context.ts';
 import { isAwaitedChange } from '../excludes/refusal.ts';
 import { listReachable } from './handed-functions.ts';
@@ -76,7 +76,7 @@ export const countExactEvents = ({ run, events }: Trace): number => run.cutAt ??
 const MAX_DEPTH = 4;
 
 /** Leaves out the ids of symbolic values, which change with each round of a loop. */
-const describeInputs = once((guess: Guess): string => {
+const describeInputs = tracked((guess: Guess): string => {
   const { kind, site } = guess;
   const parts: string[] = [];
   const note = (part: Value): boolean => {

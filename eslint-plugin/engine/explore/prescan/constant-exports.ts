@@ -1,7 +1,7 @@
 /** Finds the exports that a module initialises without a call, such as keys and scripts. They are cheap to load. */
+import { tracked } from '../../caches.ts';
 import { identifiersIn } from '../../interpreter/facts.ts';
 import { addedExportIn, bindingsOf } from '../../interpreter/top-level.ts';
-import { once } from '../../memoize.ts';
 import {
   boundNames,
   calledName,
@@ -14,7 +14,7 @@ import {
   type TSESTree,
 } from '../../syntax.ts';
 
-const constantsOf = once(
+const constantsOf = tracked(
   (program: Program) =>
     new Set([...program.body.flatMap(constantsIn), ...(exportsNamedText(program) ? ['*'] : [])]),
 );

@@ -1,7 +1,7 @@
 /** Finds the acquires whose NX is not written in the call. They decide only which callers are executed, never a verdict. */
+import { tracked } from '../../caches.ts';
 import { identifiersIn } from '../../interpreter/facts.ts';
 import { mayAcquireInLua } from '../../knowledge/commands.ts';
-import { once } from '../../memoize.ts';
 import {
   ancestorsOf,
   childrenOf,
@@ -35,7 +35,7 @@ function hasImportedOption(call: TSESTree.CallExpression): boolean {
   return [first, last].some((option) => [...identifiersIn(option)].some((name) => imported.has(name)));
 }
 
-const importedNamesOf = once(
+const importedNamesOf = tracked(
   (program: TSESTree.Program): ReadonlySet<string> =>
     new Set(importsOf(program).flatMap(({ aliases }) => [...aliases.values()])),
 );
@@ -54,7 +54,7 @@ const isScope = (node: Node): node is Scope =>
   node.type === 'BlockStatement' || node.type === 'Program' || node.type === 'ClassBody';
 
 /** By name, so that a file with many acquires is not walked for each. */
-const initialisersOf = once(({ body }: Scope): ReadonlyMap<string, readonly Node[]> => {
+const initialisersOf = tracked(({ body }: Scope): ReadonlyMap<string, readonly Node[]> => {
   const found = new Map<string, Node[]>();
   const visit = (node: Node): void => {
     if (node.type === 'ExportNamedDeclaration' || node.type === 'VariableDeclaration')

@@ -4,9 +4,9 @@
  *     function build(...parts) { assertFilled(parts); const key = `shop:${parts.join(':')}`; return key; }
  *     function checked(key) { if (key.length > 200) throw new RangeError(key); return key.trim(); }
  */
+import { tracked } from '../../caches.ts';
 import { leavesOf, type Value } from '../../interpreter/values.ts';
 import { isKeyBuilderName } from '../../knowledge/vocabulary.ts';
-import { once } from '../../memoize.ts';
 import {
   ancestorsInFunction,
   ancestorsOf,
@@ -34,7 +34,7 @@ export function mayBuildKey(fn: FunctionNode, args: readonly Value[]): boolean {
 }
 
 /** `text` if the function adds a part of its own to a key, and `arguments` if it may only return what it is given. */
-const sourceOfResult = once((fn: FunctionNode): 'arguments' | 'text' | null => {
+const sourceOfResult = tracked((fn: FunctionNode): 'arguments' | 'text' | null => {
   if (fn.async || fn.generator || !(fn.body as Node | null)) return null;
   const parts = listPartsOfResults(fn);
   if (parts.some((part) => /\s/.test(literalTextOf(part)))) return null;
@@ -71,8 +71,8 @@ function listPartsOfResults(fn: FunctionNode): Node[] {
  * True if a call's result may reach a lock operation or leave its function. The others build names and labels for the work, and would
  * only use up the steps of a run.
  */
-export const mayFeedKey: (scan: Prescan) => (site: Node) => boolean = once(({ relevantCalls }: Prescan) =>
-  once((site: Node): boolean => {
+export const mayFeedKey: (scan: Prescan) => (site: Node) => boolean = tracked(({ relevantCalls }: Prescan) =>
+  tracked((site: Node): boolean => {
     const fn = outermostFunction(site);
     if (!fn) return true;
     const operands = nodesWithin(fn, relevantCalls).flatMap(childrenOf);
@@ -90,7 +90,7 @@ export const mayFeedKey: (scan: Prescan) => (site: Node) => boolean = once(({ re
   }),
 );
 
-const writesIn = once((fn: FunctionNode) =>
+const writesIn = tracked((fn: FunctionNode) =>
   nodesOfType(fn.body, 'VariableDeclarator', 'AssignmentExpression').flatMap((write): [Node, Node][] =>
     'left' in write ? [[write.left, write.right]] : write.init ? [[write.id, write.init]] : [],
   ),

@@ -1,8 +1,8 @@
 /** The names that a file imports, declares at its top level and exports, in ES module and CommonJS syntax. */
+import { tracked } from '../../caches.ts';
 import { keyName } from '../../interpreter/classes.ts';
 import { declaredBy } from '../../interpreter/definitions.ts';
 import { importedName, requiredSource } from '../../interpreter/top-level.ts';
-import { once } from '../../memoize.ts';
 import {
   boundNames,
   calledName,
@@ -21,7 +21,7 @@ export interface Import {
   readonly isReexport: boolean;
 }
 
-export const importsOf = once(({ body }: Program): readonly Import[] => body.flatMap(importsIn));
+export const importsOf = tracked(({ body }: Program): readonly Import[] => body.flatMap(importsIn));
 
 function importsIn(statement: Node): Import[] {
   if (statement.type === 'VariableDeclaration') return statement.declarations.flatMap(requiredBy);

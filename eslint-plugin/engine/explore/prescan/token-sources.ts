@@ -1,9 +1,9 @@
 /** Syntactic signs of code that makes or keeps a lock's token. They decide only what is executed, never a verdict. */
+import { tracked } from '../../caches.ts';
 import { hasDecorators } from '../../interpreter/class-layout.ts';
 import { identifiersIn } from '../../interpreter/facts.ts';
 import { uniquenessOf } from '../../knowledge/generators.ts';
 import { isOwnerName } from '../../knowledge/vocabulary.ts';
-import { once } from '../../memoize.ts';
 import { defineScan } from '../../scans.ts';
 import {
   ancestorsOf,
@@ -26,7 +26,7 @@ const MAX_PART = 1_000;
 
 const sizeOf = ({ range }: Node): number => range[1] - range[0];
 
-const namesGenerator = once((node: Node) =>
+const namesGenerator = tracked((node: Node) =>
   [...identifiersIn(node)].some((name) => uniquenessOf(name) === 'known'),
 );
 

@@ -1,9 +1,9 @@
 /** Analyses a script without its caller: explores its paths, and finds the changes that no ownership check guards. */
+import { pure } from '../../caches.ts';
 import { groupBy } from '../../groups.ts';
 import { ignoreThrown } from '../../interpreter/flow.ts';
 import { unknown } from '../../interpreter/values.ts';
 import { commandSpec } from '../../knowledge/commands.ts';
-import { memoizeByName } from '../../memoize.ts';
 import type { lua, Range } from '../ast.ts';
 import type { ScriptError } from '../interpreter/errors.ts';
 import { Script } from '../interpreter/script.ts';
@@ -42,7 +42,7 @@ const MAX_STEPS = 60_000;
 const MAX_CACHED_SCRIPTS = 200;
 
 /** Never throws. In the text, `__js_0__`, `__js_1__` … stand for what JavaScript interpolates, and count as arguments. */
-export const analyzeScript = memoizeByName((text): ScriptAnalysis => {
+export const analyzeScript = pure((text): ScriptAnalysis => {
   const parse = parseLua(text);
   if (!parse.ok)
     return {

@@ -1,4 +1,5 @@
 /** Reads a run's external calls as database queries. A chain such as `knex('seats').where(…).update(…)` is one query. */
+import { tracked } from '../../caches.ts';
 import type { Run, TraceEvent } from '../../interpreter/run.ts';
 import { partsOf, propertyIn, somePart, type Value } from '../../interpreter/values.ts';
 import {
@@ -8,7 +9,6 @@ import {
   operationOfSql,
   type Operation,
 } from '../../knowledge/orms.ts';
-import { once } from '../../memoize.ts';
 import { calledName, receiverName, type Node } from '../../syntax.ts';
 import type { Command } from '../redis/server.ts';
 import { sqlIn } from './updates.ts';
@@ -39,7 +39,7 @@ export const isWrite = ({ operation }: Query): boolean => operation === 'insert'
 export const methodOf = ({ site, name }: TraceEvent): string =>
   calledName(site) || name.slice(name.lastIndexOf('.') + 1);
 
-export const queriesOf = once(({ events }: Run): Query[] => {
+export const queriesOf = tracked(({ events }: Run): Query[] => {
   const chains: Chain[] = [];
   for (const [index, event] of events.entries()) {
     if (event.kind !== 'call' || !event.result || event.name.startsWith('new ')) continue;

@@ -1,11 +1,11 @@
 /** Finds the database transaction that a query runs in, and the point in the trace at which it commits. */
+import { tracked } from '../../caches.ts';
 import { decoratorsOf } from '../../interpreter/class-layout.ts';
 import { identifiersIn } from '../../interpreter/facts.ts';
 import type { Run } from '../../interpreter/run.ts';
 import type { Activation } from '../../interpreter/scope.ts';
 import { fingerprint, propertyIn, type Value } from '../../interpreter/values.ts';
 import { AMBIENT_DATABASE, TRANSACTION_DECORATOR } from '../../knowledge/orms.ts';
-import { once } from '../../memoize.ts';
 import { boundNames, lastName, type FunctionNode, type Node } from '../../syntax.ts';
 import { queriesOf, someInput, type Query } from './queries.ts';
 
@@ -95,7 +95,7 @@ const findDecorator = ({ parent }: FunctionNode): Node | undefined =>
   decoratorsOf(parent).find(({ expression }) => TRANSACTION_DECORATOR.test(lastName(expression)));
 
 /** Pairs each commit with its begin. Without one, as in SQLAlchemy, a transaction starts at the previous commit. */
-const manualTransactions = once((run: Run): Transaction[] => {
+const manualTransactions = tracked((run: Run): Transaction[] => {
   const open: Query[] = [];
   const lastEnd = new Map<string, number>();
   return queriesOf(run).flatMap((query) => {

@@ -1,9 +1,9 @@
 /** Models `trackLease` and `keepLease` of our runtime, which renew a lock that other code acquires and releases. */
+import { tracked } from '../../caches.ts';
 import { raise } from '../../interpreter/flow.ts';
 import type { ExternalCall, Run } from '../../interpreter/run.ts';
 import { NULL, UNDEFINED, type Value } from '../../interpreter/values.ts';
 import type { LockLibrary } from '../../knowledge/libraries.ts';
-import { once } from '../../memoize.ts';
 import type { Command, KeyState, Server } from '../redis/server.ts';
 import { errorAt, Lease } from './lease.ts';
 
@@ -16,7 +16,7 @@ interface KeptLeases {
   })[];
 }
 
-export const keptLeasesOf = once<Run, KeptLeases>(() => ({ tracked: new Set(), started: [] }));
+export const keptLeasesOf = tracked<Run, KeptLeases>(() => ({ tracked: new Set(), started: [] }));
 
 export function trackLease({ args: [, , token = NULL], scope }: ExternalCall): Value {
   keptLeasesOf(scope.run).tracked.add(token.id);

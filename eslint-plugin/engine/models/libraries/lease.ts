@@ -1,4 +1,5 @@
 /** A lock that a library has acquired, with its handle and abort signal. */
+import { tracked } from '../../caches.ts';
 import { callValue } from '../../interpreter/calls.ts';
 import { raise } from '../../interpreter/flow.ts';
 import { ASYNC_DISPOSE } from '../../interpreter/keys.ts';
@@ -21,7 +22,6 @@ import {
   type Value,
 } from '../../interpreter/values.ts';
 import type { Failure, LockLibrary } from '../../knowledge/libraries.ts';
-import { once } from '../../memoize.ts';
 import type { Node } from '../../syntax.ts';
 import { beginCommand, UNREACHABLE } from '../redis/begin.ts';
 import type { Command, KeyState, Server } from '../redis/server.ts';
@@ -31,7 +31,7 @@ export type LeaseOperation = 'delete' | 'extend';
 const ZERO = constant(0);
 
 /** Each call that would have thrown for a lost lease, with the number of events before it. */
-export const leaseChecksOf = once<KeyState, Pick<Command, 'eventIndex' | 'site'>[]>(() => []);
+export const leaseChecksOf = tracked<KeyState, Pick<Command, 'eventIndex' | 'site'>[]>(() => []);
 
 export class Lease {
   readonly library: LockLibrary;

@@ -1,10 +1,10 @@
 /** How the reply of a command reaches the program. */
+import { tracked } from '../../caches.ts';
 import { callValue } from '../../interpreter/calls.ts';
 import { catchThrown } from '../../interpreter/flow.ts';
 import { fulfilled, rejected } from '../../interpreter/promises.ts';
 import type { ExternalCall } from '../../interpreter/run.ts';
 import { NULL, UNDEFINED, type Value } from '../../interpreter/values.ts';
-import { once } from '../../memoize.ts';
 import { ancestorsOf, parameterNames, someNode, type Node } from '../../syntax.ts';
 
 /** Sends one command and returns its reply. */
@@ -18,7 +18,7 @@ export function endsWithCallback({ args, site }: ExternalCall): boolean {
 }
 
 /** A parameter that its function also calls is a callback, whatever its name. */
-const endsWithCalledParameter = once((call: Node): boolean => {
+const endsWithCalledParameter = tracked((call: Node): boolean => {
   const last = call.type === 'CallExpression' ? call.arguments.at(-1) : undefined;
   if (last?.type !== 'Identifier') return false;
   const callsIt = (node: Node): boolean =>

@@ -1,4 +1,5 @@
 /** Reads the identity and the pattern of a key from its value. */
+import { pure, tracked } from '../../caches.ts';
 import { matchEitherWay } from '../../glob.ts';
 import { createSpeller } from '../../interpreter/built-in/substrings.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type Instance,
   type Value,
 } from '../../interpreter/values.ts';
-import { memoizeByName, once } from '../../memoize.ts';
 
 /** Identifies a key by its structure, so that two calls of an unknown `lockKey(id)` name the same key. */
 export function symbolicKeyOf(value: Value, depth = 5): string {
@@ -34,7 +34,7 @@ export function symbolicKeyOf(value: Value, depth = 5): string {
 }
 
 /** Each call of `lockKey({ id })` makes a new object. The result is kept, so that a later write to the object changes no key. */
-const contentOf = once(
+const contentOf = tracked(
   ({ properties }: Instance): string =>
     `{${[...properties].map(([name, { id }]) => `${name}:${id}`).join()}}`,
 );
@@ -136,7 +136,7 @@ export function isListedByGlob(glob: Value, key: Value): boolean {
 /** A wildcard for one character does not match the placeholder of a symbolic part, whose length is unknown. */
 const NO_PLACEHOLDER = String.raw`(?![\ue000-\uf8ff])`;
 
-const globMatcherOf = memoizeByName((glob) => {
+const globMatcherOf = pure((glob) => {
   const source = glob.replaceAll(/\*+|\[\^?(?:\w-\w|[\w:.])+\]|\\?./gs, (token) => {
     if (token.startsWith('*')) return '.*';
     if (token === '?') return `${NO_PLACEHOLDER}.`;

@@ -1,7 +1,7 @@
 /** Recognises Redis client packages, and the project modules that create a shared client. */
+import { tracked } from '../../caches.ts';
 import { identifiersIn } from '../../interpreter/facts.ts';
 import { isLibrary } from '../../knowledge/libraries.ts';
-import { once } from '../../memoize.ts';
 import { boundNames, declaratorsOf, unwrapExpression, type Node, type Program } from '../../syntax.ts';
 import { isClientPackage } from '../../knowledge/clients.ts';
 
@@ -15,8 +15,8 @@ interface ClientBindings {
   readonly created: ReadonlySet<string>;
 }
 
-const clientBindingsIn = once(findClientBindings);
-const stubsOf = once((program: Program) => new Set(program.body.flatMap(stubsIn)));
+const clientBindingsIn = tracked(findClientBindings);
+const stubsOf = tracked((program: Program) => new Set(program.body.flatMap(stubsIn)));
 
 /** `*` and `default` match any of the names. */
 const hasExport = (names: ReadonlySet<string>, name: string): boolean =>

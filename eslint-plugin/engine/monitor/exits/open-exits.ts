@@ -1,7 +1,7 @@
 /** Reads from the syntax by which statements a request can leave a critical section before its release. */
+import { tracked } from '../../caches.ts';
 import type { Section } from '../../checkers/section/section.ts';
 import { callsBelow, callStack, siteWithin } from '../../explore/call-stack.ts';
-import { once } from '../../memoize.ts';
 import {
   alwaysExits,
   childrenOf,
@@ -50,7 +50,7 @@ export const listOpenExits = ({ fn, start, release }: Stretch): Node[] =>
       !listFinalizedTries(release).some((statement) => isProtectedBy(statement, jump)),
   );
 
-const jumpsIn = once((fn: FunctionNode): readonly Node[] => {
+const jumpsIn = tracked((fn: FunctionNode): readonly Node[] => {
   const collect = (node: Node): Node[] =>
     isJump(node) ? [node] : isFunction(node) ? [] : childrenOf(node).flatMap(collect);
   return collect(fn.body);

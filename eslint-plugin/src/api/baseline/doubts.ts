@@ -1,12 +1,12 @@
 /** A finding also vanishes if the analysis is incomplete. This finds the file that keeps a run from showing that one is gone. */
 import { resolve } from 'node:path';
 import type { Model } from '../../project/interfaces.ts';
-import { defineQuery } from '../../project/cache/queries.ts';
 import { MAX_FILE_BYTES } from '../../project/model.ts';
 import type { FileSummary, Use } from '../../project/records/index.ts';
 import { closureOf } from '../../support/groups.ts';
 import { isScript } from '../../workspace/languages.ts';
 import { listSpecifiers } from '../../workspace/module-facts.ts';
+import { stored } from '../../workspace/stored.ts';
 import type { Caller } from './callers.ts';
 import { normalize } from './candidates.ts';
 import type { Entry } from './format.ts';
@@ -64,7 +64,7 @@ export function findDoubt(
 }
 
 /** A file that is too large was not read for the baseline either. */
-const isUnreadable = defineQuery('unreadable', (model, path: string): boolean => {
+const isUnreadable = stored('unreadable', (model: Model, path: string): boolean => {
   const { store } = model.workspace;
   if (path.endsWith('.lua') || !store.isFile(path)) return false;
   const content = store.read(path);

@@ -26,7 +26,7 @@ export interface FormerReport extends Span {
 /** A failure is reported where the file itself is checked. */
 export const listFormerReports = (model: Model, path: string, rule: string): FormerReport[] =>
   attemptOr([], () =>
-    model.derive('former reports', `${rule} ${path}`, () =>
+    model.store('fixed', `former reports ${rule}`, path, () =>
       describeSightings(model, path, rule.slice(RULE_PREFIX.length)),
     ),
   );

@@ -5,10 +5,11 @@
  * Git is not asked, because CI has only a shallow clone, and an editor sees a rename before it is staged.
  */
 import { sep } from 'node:path';
-import { defineRepositoryQuery } from '../../project/cache/queries.ts';
+import { tracked } from 'lockproof-engine/caches';
+import { firstFileOf } from '../../project/cache/keys.ts';
 import type { Model } from '../../project/interfaces.ts';
 import { groupBy } from '../../support/groups.ts';
-import { once } from '../../support/once.ts';
+import { stored } from '../../workspace/stored.ts';
 import { containsWords } from '../../workspace/words.ts';
 import type { Caller } from './callers.ts';
 import { normalize } from './candidates.ts';
@@ -29,7 +30,7 @@ const findLongest = (parts: readonly string[]): string | null =>
   parts.reduce((longest, part) => (part.length > longest.length ? part : longest), '') || null;
 
 /** Entries that name no lock, and calls with an unknown key, would fit too many other files. */
-const listClues = once((entries: readonly Entry[]) => {
+const listClues = tracked((entries: readonly Entry[]) => {
   const clues = entries.flatMap((entry): Clue[] => {
     const { file, key, within = null, expression, code, callers = [], references = [] } = entry;
     const calls = [...callers, ...references].filter((call) => call.key !== null);
@@ -42,7 +43,7 @@ const listClues = once((entries: readonly Entry[]) => {
   return groupBy(clues, ({ file }) => file);
 });
 
-const listRecordedFiles = once((entries: readonly Entry[]) => [
+const listRecordedFiles = tracked((entries: readonly Entry[]) => [
   ...new Set(
     entries
       .flatMap((entry) => [entry, ...(entry.callers ?? []), ...(entry.references ?? [])])
@@ -66,7 +67,7 @@ const countSharedNames = (a: string, b: string): number =>
   a.split(sep).filter((name) => b.split(sep).includes(name)).length;
 
 /** Pairs each missing file with at most one other, and no two with the same, so that a copy is still new. */
-const askRenames = defineRepositoryQuery('renames', (model, from, question: string) => {
+const askRenames = stored('renames', (model: Model, from: string, question: string) => {
   const { missing, recorded } = JSON.parse(question) as { missing: [string, Clue[]][]; recorded: string[] };
   const { workspace } = model;
   const pairs = missing.flatMap(([old, clues]) => {
@@ -99,7 +100,11 @@ const askRenames = defineRepositoryQuery('renames', (model, from, question: stri
 export function followRenames(model: Model, entries: readonly Entry[], from: string): readonly Entry[] {
   const missing = [...listClues(entries)].filter(([file]) => !model.workspace.store.isFile(file));
   if (missing.length === 0) return entries;
-  const renames = askRenames(model, from, JSON.stringify({ missing, recorded: listRecordedFiles(entries) }));
+  const renames = askRenames(
+    model,
+    firstFileOf(model, from),
+    JSON.stringify({ missing, recorded: listRecordedFiles(entries) }),
+  );
   if (renames.length === 0) return entries;
   const names = new Map(renames.map(({ old, path }) => [old, path]));
   const follow = (caller: Caller): Caller => {

@@ -1,12 +1,12 @@
 /** The kinds of fix for JavaScript and TypeScript, in the order in which they are tried. `explain-fix` prints their names. */
 import { hasTrait, type Defect } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import type { FileLock } from '../../locks/index.ts';
 import { unguardedEffects } from '../../locks/scripts.ts';
 import { findFallbackUser } from '../../project/helpers/fallback-users.ts';
 import { lifetimeOf } from '../../project/helpers/token-callers.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
 import { fileOf, spanOf } from '../../semantic/sources.ts';
-import { lazy } from '../../support/once.ts';
 import type { Node } from '../../support/types.ts';
 import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.ts';
 import type { FixRequest } from '../request.ts';
@@ -79,13 +79,13 @@ export function* tryStrategies(request: FixRequest): Generator<[StrategyName, Ca
 
 function startAttempt(request: LockAttempt['request']): LockAttempt {
   const { file, lock, node, finding, messageId, caller } = request;
-  const check = lazy(() => {
+  const check = tracked(() => {
     const located = messageId.startsWith('compare') && !caller ? locateFinding(request) : null;
     return located?.relatedCall
       ? findCheck(file, lock, node, located.relatedCall.call, located.finding)
       : null;
   });
-  const fallbackUser = lazy(() => (finding && !caller ? findFallbackUser(file, finding) : null));
+  const fallbackUser = tracked(() => (finding && !caller ? findFallbackUser(file, finding) : null));
   return { request, check, fallbackUser };
 }
 

@@ -1,8 +1,8 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the best reason. */
+import { tracked } from 'lockproof-engine/caches';
 import { countAsPlan } from '../../project/cache/work.ts';
 import { spanOf } from '../../semantic/sources.ts';
 import { getOrInsert } from '../../support/groups.ts';
-import { lazy, once } from '../../support/once.ts';
 import type { Text } from '../../support/text.ts';
 import type { Node, Span } from '../../support/types.ts';
 import { CHANGES } from '../changes.ts';
@@ -186,7 +186,7 @@ function assess(
 }
 
 /** Each request of a key asks about all others, so the answers are kept until a file changes. */
-const answersOf = once(() => once<Node, Map<string, () => boolean>>(() => new Map()));
+const answersOf = tracked<object, (call: Node) => Map<string, () => boolean>>(() => tracked(() => new Map()));
 
 /** Plans the fix of another request by itself. */
 const askOthers =
@@ -206,5 +206,5 @@ const askOthers =
       return keepToFile(request, fix, options).kind === 'safe';
     };
     const answers = answersOf(other.file.project.generation())(other.call);
-    return getOrInsert(answers, JSON.stringify(options), () => lazy(plan))();
+    return getOrInsert(answers, JSON.stringify(options), () => tracked(plan))();
   };

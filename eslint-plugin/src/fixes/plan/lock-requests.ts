@@ -7,12 +7,12 @@ import {
   TOKEN_DEFECTS,
   type KeyState,
 } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import type { FileLock } from '../../locks/index.ts';
 import type { RacingRun } from '../../project/description/racing-runs.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
 import { findFile, spanOf } from '../../semantic/sources.ts';
 import { distinct } from '../../support/groups.ts';
-import { once } from '../../support/once.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { Node, Span } from '../../support/types.ts';
 import type { FixRequest } from '../request.ts';
@@ -29,7 +29,7 @@ export interface LockRequest {
   readonly races: boolean;
 }
 
-export const listLockRequests = once((file: OpenFile): LockRequest[] => {
+export const listLockRequests = tracked((file: OpenFile): LockRequest[] => {
   const requests = file.locks().locks.flatMap((lock) =>
     lock.commands.flatMap(({ command, effect: { kind, keyState } }) => {
       const holder = kind === 'delete' && keyState && commonCall(keyState.acquire, command);

@@ -6,12 +6,12 @@ import {
   type FixJudgement,
   type FixVerifier,
 } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { recall, remember, type Remembered } from 'lockproof-engine/reads';
 import type { Locks } from '../../locks/index.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
 import { calledAs } from '../../semantic/syntax/place.ts';
 import { findFile } from '../../semantic/sources.ts';
-import { once } from '../../support/once.ts';
 import type { Node, Span } from '../../support/types.ts';
 import type { FixRequest } from '../request.ts';
 import type { FileChange } from '../result.ts';
@@ -80,7 +80,7 @@ interface CallerCheck {
 }
 
 /** The checks of a caller's analysis, until any file changes. */
-const checksOf = once(() => once<Locks, CallerCheck[]>(() => []));
+const checksOf = tracked<object, (locks: Locks) => CallerCheck[]>(() => tracked(() => []));
 
 /** The moves of a helper's requests all edit the helper alike. So a caller is run once for them, unless it imports the moved request. */
 function checkCaller(

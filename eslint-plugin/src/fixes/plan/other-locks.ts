@@ -6,13 +6,13 @@
  *     async function ship() { …a lock… }   →   async function ship() {          }
  */
 import type { Trace } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { contains, functionName } from 'lockproof-engine/syntax';
 import type { Locks } from '../../locks/index.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
 import { functionsAround } from '../../semantic/syntax/ast.ts';
 import { findFile, nodesIn, textOf } from '../../semantic/sources.ts';
 import { bindingOf } from '../../semantic/syntax/variables.ts';
-import { once } from '../../support/once.ts';
 import type { FunctionNode, Node } from '../../support/types.ts';
 import type { Edit, FileChange } from '../result.ts';
 import { applyEdits, WORD } from './apply.ts';
@@ -62,7 +62,7 @@ export function withoutOtherLocks(file: OpenFile, { before, edits }: FileChange)
 }
 
 /** `named` has the sections that code outside all sections refers to. */
-const listSections = once((file: OpenFile): { sections: LockingFunction[]; named: Set<string> } => {
+const listSections = tracked((file: OpenFile): { sections: LockingFunction[]; named: Set<string> } => {
   const owners = file
     .locks()
     .locks.flatMap(({ acquire }) => (acquire && functionsAround(acquire.call).at(-1)) ?? []);
@@ -110,8 +110,8 @@ function listRelatedFunctions(file: OpenFile, edited: ReadonlySet<FunctionNode>)
   return [...touched, ...onSameKeys].flatMap(({ functions }) => functions);
 }
 
-const describeRuns = once((file: OpenFile) => {
-  const ownFunctionsAround = once((call: Node) =>
+const describeRuns = tracked((file: OpenFile) => {
+  const ownFunctionsAround = tracked((call: Node) =>
     findFile(call)?.path === file.path ? functionsAround(call) : [],
   );
   return listTraces(file.locks()).map(({ run, commands }) => ({

@@ -1,7 +1,7 @@
 /** Parses the files as a draft leaves them, checks their names, and has the engine run them. */
 import { FixVerifier, type Host, type ReceiverHost } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf, childrenOf } from 'lockproof-engine/syntax';
-import { once } from '../../support/once.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
 import { countRun } from '../../project/cache/work.ts';
 import { fileOf, findFile, nodesIn } from '../../semantic/sources.ts';
@@ -53,7 +53,7 @@ export function createVerifiers(
     !Number.isInteger(node.range[0]) ||
     !!moved?.branches.some(({ path, range }) => startsIn(node, range) && path === findFile(node)?.path) ||
     editsAt(node).some(({ range }) => startsIn(node, range));
-  const isInEditedFunction = once((node: Node): boolean => {
+  const isInEditedFunction = tracked((node: Node): boolean => {
     const fn = functionOf(node);
     if (fn) return editsAt(node).some(({ range }) => fn.range[0] <= range[1] && range[0] <= fn.range[1]);
     // At the top level, each statement may register another request's handler. An import that is added in front is no edit of it.
@@ -83,9 +83,9 @@ export function createVerifiers(
       file.locks().analysis,
       {
         program,
-        isChanged: once(noting(isChanged)),
+        isChanged: tracked(noting(isChanged)),
         isInEditedFunction: noting(isInEditedFunction),
-        isBesideEdit: once(noting(isBesideEdit)),
+        isBesideEdit: tracked(noting(isBesideEdit)),
         hasNewSignature,
       },
       {
@@ -105,7 +105,7 @@ export function createVerifiers(
       .filter(({ file, path }) => file === origin || (!moved && !origin.project.isTest(path)))
       .map(({ file, path, program }) => [path, verifierOf(file, program)]),
   );
-  const forCaller = once((file: OpenFile) => verifierOf(file, file.facts().sourceCode.ast));
+  const forCaller = tracked((file: OpenFile) => verifierOf(file, file.facts().sourceCode.ast));
   return {
     changed: [...changed.values()],
     forChanged: (path) => changed.get(path),
@@ -200,7 +200,7 @@ export const GLOBALS = [
 const referencesIn = ({ scopeManager }: SourceCode) =>
   scopeManager?.scopes.flatMap(({ references }) => references) ?? [];
 
-const listNames = once((source: SourceCode) => ({
+const listNames = tracked((source: SourceCode) => ({
   globals: new Set([
     ...GLOBALS,
     ...referencesIn(source).flatMap(({ resolved, identifier }) =>

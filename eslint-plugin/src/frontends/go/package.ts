@@ -1,5 +1,5 @@
 /** Indexes the declarations of a Go package with regular expressions, because most of its files are never parsed. */
-import { memoizeByName } from 'lockproof-engine/memoize';
+import { pure } from 'lockproof-engine/caches';
 import { MAX_CACHED_TEXTS, type Neighbours } from '../files.ts';
 
 export interface Package {
@@ -16,7 +16,7 @@ const GROUP = /^(?:var|const|type)\s*\(\r?\n([^]*?)^\)/gm;
 const COMMAND = /^func.*?\b(\w+)\(.*\)\s*\*\w+\.(\w*Cmd)\s*\{$/gm;
 const METHOD = /^func\s*\(\s*(?:\w+\s+)?\*?(\w+)[^)]*\)\s*(\w+)/gm;
 
-const scanDeclarations = memoizeByName((text) => {
+const scanDeclarations = pure((text) => {
   const groups = [...text.matchAll(GROUP)].flatMap(([, lines = '']) => [...lines.matchAll(/^\t(\w+)/gm)]);
   return {
     names: [...text.matchAll(NAMED), ...groups],

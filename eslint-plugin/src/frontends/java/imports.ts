@@ -1,9 +1,9 @@
 /** Resolves the project classes that a Java file references. */
+import { tracked } from 'lockproof-engine/caches';
 import { foldersAbove, join } from '../../workspace/files.ts';
 import { listNeighbours, type SourceLocation } from '../files.ts';
 import { CLASSES } from './file.ts';
 import { field, childrenOf, type Syntax } from '../syntax.ts';
-import { lazy } from '../../support/once.ts';
 
 export interface Imported {
   /** Path relative to the importing file. */
@@ -42,7 +42,9 @@ function helperAt(name: string, source: string, read: (source: string) => string
 
 /** Reads the file lazily, because most classes are never queried. */
 function classAt(name: string, source: string, read: (source: string) => string): Imported {
-  const methods = lazy(() => new Set([...read(source).matchAll(DEFINED)].map(([, method = '']) => method)));
+  const methods = tracked(
+    () => new Set([...read(source).matchAll(DEFINED)].map(([, method = '']) => method)),
+  );
   return { name, source, methods };
 }
 

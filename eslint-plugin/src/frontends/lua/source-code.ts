@@ -1,6 +1,6 @@
 /** A `.lua` file as ESLint handles it: text, tree, and the comments that configure rules. */
+import { tracked } from 'lockproof-engine/caches';
 import { LINE_END, type Loc, type LuaChunk, type LuaComment } from './tree.ts';
-import { lazy } from '../../support/once.ts';
 import { vendor } from '../../support/vendor.ts';
 
 type Kit = ReturnType<typeof vendor.pluginKit>;
@@ -28,7 +28,7 @@ export const createLuaSourceCode = (text: string, ast: LuaChunk): LuaSourceCode 
   new (defineClass())(text, ast);
 
 /** The class is defined lazily, because its base class is loaded at the first `.lua` file. */
-const defineClass = lazy((): LuaSourceCodeClass => {
+const defineClass = tracked((): LuaSourceCodeClass => {
   const { ConfigCommentParser, Directive, TextSourceCodeBase, VisitNodeStep } = vendor.pluginKit();
   const comments = new ConfigCommentParser();
   const directiveIn = ({ value }: LuaComment): ReturnType<typeof comments.parseDirective> =>

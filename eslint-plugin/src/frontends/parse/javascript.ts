@@ -1,6 +1,6 @@
 /** Parses JavaScript and TypeScript with oxc, accepting the dialects that projects really contain. */
+import { tracked } from 'lockproof-engine/caches';
 import type { ParseResult, ParserOptions } from 'oxc-parser';
-import { lazy } from '../../support/once.ts';
 import type { Text } from '../../support/text.ts';
 import type { Program } from '../../support/types.ts';
 import { HeapError, ParseError } from '../../workspace/errors.ts';
@@ -19,7 +19,7 @@ class ParserLoadError extends Error {
   }
 }
 
-const loadOxc = lazy(() => {
+const loadOxc = tracked(() => {
   try {
     return vendor.oxc();
   } catch (error) {

@@ -10,11 +10,11 @@
  * | walks the whole program or a class                        | each body                    |
  * | reads the text, the tokens or the list of all calls       | the whole file               |
  */
+import { tracked } from 'lockproof-engine/caches';
 import { collect, markRead, untracked, type Read } from 'lockproof-engine/reads';
 import { registerScan, scanObservers, type ScanObserver } from 'lockproof-engine/scans';
 import { ancestorsOf, boundNames, isFunction, isOfType, unwrapExpression } from 'lockproof-engine/syntax';
 import { addTo, getOrInsert } from '../../support/groups.ts';
-import { lazy } from '../../support/once.ts';
 import type { Node, Program, SourceCode, Variable } from '../../support/types.ts';
 import { walk } from '../../support/walk.ts';
 import { flatten, inputOfFact, positionsIn } from '../../workspace/inputs.ts';
@@ -193,7 +193,7 @@ function observeVariables(path: string, { scopeManager }: SourceCode, lookups: M
     for (const variable of isInBody(block) ? [] : variables) {
       if (variable.defs.length === 0) continue;
       const inputOf = (argument: string): (() => string) =>
-        lazy(() =>
+        tracked(() =>
           inputOfLookup(path, { scan: OCCURRENCES, root: PROGRAM, argument, key: variable.name }, lookups),
         );
       const references = inputOf('');
@@ -211,7 +211,7 @@ function observeSourceCode(
   parts: readonly Node[],
   lookups: Map<string, Lookup>,
 ): SourceCode {
-  const scopes = lazy(() => {
+  const scopes = tracked(() => {
     untracked(() => {
       observeVariables(path, code, lookups);
     });

@@ -1,6 +1,6 @@
 /** The part of ESLint's `SourceCode` that rules and fixes use. Scopes, tokens and lines are computed on demand. */
+import { tracked } from 'lockproof-engine/caches';
 import { untracked } from 'lockproof-engine/reads';
-import { lazy } from '../../support/once.ts';
 import { walk } from '../../support/walk.ts';
 import type { Calls, Node, Program, Range, Scope, SourceCode, TSESTree } from '../../support/types.ts';
 import { vendor } from '../../support/vendor.ts';
@@ -15,7 +15,7 @@ interface Located {
   readonly range: Range;
 }
 
-export const loadVisitorKeys = lazy(() => vendor.visitorKeys().visitorKeys as SourceCode['visitorKeys']);
+export const loadVisitorKeys = tracked(() => vendor.visitorKeys().visitorKeys as SourceCode['visitorKeys']);
 
 /** Gives each node its `parent`, `range` and `loc`, and returns the calls in source order. */
 export function linkTree(program: Program, lines: LineMap): Calls {
@@ -47,12 +47,12 @@ const isComment = ({ type }: Token): boolean => /^(?:Line|Block|Shebang|Hashbang
 export function createSourceCode(text: string, program: Program, lineMap: LineMap): SourceCode {
   const ast = program as SourceCode['ast'];
   const visitorKeys = loadVisitorKeys();
-  const lines = lazy(() => text.split(LINE_BREAK));
+  const lines = tracked(() => text.split(LINE_BREAK));
   // Scope analysis records no dependency, because `observed.ts` records each later read of a scope or a variable.
-  const scopes = lazy(() => untracked(() => analyzeScopes(program)));
-  const tokens = lazy(() => tokenize({ text, ast, visitorKeys }, lineMap));
+  const scopes = tracked(() => untracked(() => analyzeScopes(program)));
+  const tokens = tracked(() => tokenize({ text, ast, visitorKeys }, lineMap));
   if (!program.tokens?.length)
-    Object.defineProperty(ast, 'tokens', { get: lazy(() => tokens().filter((each) => !isComment(each))) });
+    Object.defineProperty(ast, 'tokens', { get: tracked(() => tokens().filter((each) => !isComment(each))) });
 
   /** Searches from one offset towards another, in either direction. */
   const findToken = (from: number, to: number, options: TokenOptions = {}): Token | null => {

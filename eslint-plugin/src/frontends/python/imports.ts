@@ -1,6 +1,6 @@
 /** Resolves and lowers Python imports. */
 import { relative, sep } from 'node:path';
-import { memoizeByName } from 'lockproof-engine/memoize';
+import { pure } from 'lockproof-engine/caches';
 import type { Node } from '../../support/types.ts';
 import { foldersAbove } from '../../workspace/files.ts';
 import { MAX_CACHED_TEXTS, type SourceLocation } from '../files.ts';
@@ -95,7 +95,7 @@ export function moduleFinder({ path, files }: SourceLocation): (module: string) 
   };
 }
 
-const cachedOutline = memoizeByName(outlineOf, MAX_CACHED_TEXTS);
+const cachedOutline = pure(outlineOf, MAX_CACHED_TEXTS);
 
 const specifierOf = (folder: string, file: string): string =>
   `./${relative(folder, file).replaceAll(sep, '/')}`;

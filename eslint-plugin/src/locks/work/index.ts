@@ -6,11 +6,11 @@ import {
   traceWork,
   type HeldKey,
 } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { sourceOf } from '../../semantic/sources.ts';
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.ts';
 import { closureOf, distinct, groupBy } from '../../support/groups.ts';
-import { once } from '../../support/once.ts';
 import type { CallExpression, Node, Variable } from '../../support/types.ts';
 import type { FileLock, Locks } from '../index.ts';
 import { isAwaitedBy, settlesAfter } from './handoff.ts';
@@ -60,7 +60,7 @@ export function describeSection(locks: Locks, lock: FileLock, key: HeldKey): Wor
 }
 
 /** The sections in which a write may need a check, apart from those for which the engine has reported one. */
-export const listUnreportedSections = once((locks: Locks): WorkSection[] => {
+export const listUnreportedSections = tracked((locks: Locks): WorkSection[] => {
   const { locks: paths, traces } = locks.analysis;
   const reported = locks.findingsOf('unrenewedLease');
   const sections = locks.locks.flatMap((lock) => {

@@ -1,7 +1,7 @@
 /** How many syntax trees and analyses a model keeps in memory. */
 import { readHeapLimit } from '../../frontends/parse/limits.ts';
 import type { SourceFile } from '../../semantic/sources.ts';
-import { Cache } from '../../workspace/cache.ts';
+import { BoundedCache } from './bounded-cache.ts';
 import type { Inputs } from '../../workspace/inputs.ts';
 import type { OpenFile } from '../interfaces.ts';
 
@@ -19,16 +19,16 @@ const HEAP_BYTES = { perCharacter: 400, perStep: 3_000 };
 const limitOf = (capacity: number, ownsProcess: boolean, bytesPerUnit: number): number =>
   Math.min(ownsProcess ? Infinity : capacity, readHeapLimit() / bytesPerUnit);
 
-export const createTreeCache = (inputs: Inputs, ownsProcess: boolean): Cache<SourceFile | Error> =>
-  new Cache(
+export const createTreeCache = (inputs: Inputs, ownsProcess: boolean): BoundedCache<SourceFile | Error> =>
+  new BoundedCache(
     inputs,
     TREE_CAPACITY,
     (file) => (file instanceof Error ? 1 : file.sourceCode.ast.range[1] + TREE_OVERHEAD),
     limitOf(TREE_CAPACITY, ownsProcess, HEAP_BYTES.perCharacter),
   );
 
-export const createAnalysisCache = (inputs: Inputs, ownsProcess: boolean): Cache<OpenFile> =>
-  new Cache<OpenFile>(
+export const createAnalysisCache = (inputs: Inputs, ownsProcess: boolean): BoundedCache<OpenFile> =>
+  new BoundedCache<OpenFile>(
     inputs,
     ANALYSIS_CAPACITY,
     () => ANALYSIS_OVERHEAD,

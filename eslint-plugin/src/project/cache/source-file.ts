@@ -1,16 +1,16 @@
 /** Connects a parsed file to its project, which is all that the semantic layer needs. */
+import { tracked } from 'lockproof-engine/caches';
 import { untracked } from 'lockproof-engine/reads';
 import type { ParsedFile } from '../../frontends/parse/index.ts';
 import { collectFileFacts } from '../../semantic/redis/file.ts';
-import { runSearch } from '../../semantic/searches.ts';
 import { registerFile, type SourceFile, type Sources } from '../../semantic/sources.ts';
 import { isScript } from '../../workspace/languages.ts';
+import { computeStored, stored } from '../../workspace/stored.ts';
 import type { Model } from '../interfaces.ts';
-import { lazyUntilChanged } from '../../workspace/cache.ts';
-import { defineQuery, defineRepositoryQuery } from './queries.ts';
+import { firstFileOf } from './keys.ts';
 
 export function createSourceFile(model: Model, parsed: ParsedFile): SourceFile {
-  const facts = lazyUntilChanged(model.workspace.inputs, () => collectFileFacts(file));
+  const facts = tracked(() => collectFileFacts(file), model.workspace.inputs);
   const file = registerFile({
     ...parsed,
     settings: model.settingsFor(parsed.path),
@@ -27,20 +27,20 @@ type ModelSources = Sources & { readonly model: Model };
 export const modelOf = ({ project }: SourceFile): Model => (project as ModelSources).model;
 
 /** True if a file imports a module, or an export that leads to one of that module's lock helpers. */
-export const mayUse = defineQuery(
+export const mayUse = stored(
   'uses',
-  ({ helpers, workspace: { index } }, path: string, module: string) => {
+  ({ helpers, workspace: { index } }: Model, path: string, module: string) => {
     const names = new Set(helpers.exportedBy(module).map(({ name }) => name));
     const passesOn = (each: string): boolean => helpers.exportedBy(each).some(({ name }) => names.has(name));
     return index.mayImport(path, module) || index.importsOf(path).some(passesOn);
   },
 );
 
-const askExport = defineQuery('may export', (model, path: string, name: string) =>
+const askExport = stored('may export', (model: Model, path: string, name: string) =>
   model.workspace.index.mayExport(path, name),
 );
 
-const askStars = defineQuery('stars', (model, path: string, name: string) =>
+const askStars = stored('stars', (model: Model, path: string, name: string) =>
   model.workspace.index.listStarsWith(path, name),
 );
 
@@ -54,8 +54,8 @@ export function maySupply(model: Model, from: string, specifier: string, name: s
   return module !== null && (!isScript(module) || askExport(model, module, name));
 }
 
-const askStoredSearch = defineRepositoryQuery('stored search', (model, from, id: string, ...rest: string[]) =>
-  runSearch(createSources(model, from), id, rest),
+const askStoredSearch = stored('stored search', (model: Model, from: string, id: string, ...rest: string[]) =>
+  computeStored(createSources(model, from), id, rest),
 );
 
 function createSources(model: Model, from: string): ModelSources {
@@ -74,7 +74,7 @@ function createSources(model: Model, from: string): ModelSources {
     mayUse: (path, module) => mayUse(model, path, module),
     filesContaining: (text, filter) => workspace.search(from, [text], filter),
     codeContaining: (text, filter) => model.files.search(from, [text], filter),
-    answer: (id, values) => askStoredSearch(model, from, id, ...values),
+    answer: (id, values) => askStoredSearch(model, firstFileOf(model, from), id, ...values),
     passes: (path, filter) => workspace.index.passes(path, filter),
     isIndexComplete: () => workspace.list(from).isComplete,
     isTest: (path) => workspace.isTest(path),

@@ -1,10 +1,10 @@
 /** Collects what a fix needs to know about a lock: its uses, its requests, and whether its value can stay. */
 import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import type { FileLock } from '../../locks/index.ts';
 import type { Reach } from '../../semantic/reach.ts';
 import { fileOf } from '../../semantic/sources.ts';
 import { getOrInsert } from '../../support/groups.ts';
-import { once } from '../../support/once.ts';
 import type { Node } from '../../support/types.ts';
 import type { OpenFile } from '../interfaces.ts';
 import { isTokenJudgedAtCallers } from '../helpers/token-callers.ts';
@@ -35,7 +35,7 @@ export interface LockDescription {
 }
 
 /** The findings of one lock share its uses, and so the search for its requests. */
-const factsByUses = once<KeyUses, Map<Reach, KeyUses & LockDescription>>(() => new Map());
+const factsByUses = tracked<KeyUses, Map<Reach, KeyUses & LockDescription>>(() => new Map());
 
 /** The description from every use that the search for the key finds. */
 export function descriptionOf(file: OpenFile, lock: FileLock, reach: Reach): KeyUses & LockDescription {

@@ -8,9 +8,9 @@ import { functionsAround } from '../../semantic/syntax/ast.ts';
 import { calledAs } from '../../semantic/syntax/place.ts';
 import type { Node, Span } from '../../support/types.ts';
 import { attemptOr } from '../../workspace/errors.ts';
-import { defineQuery } from '../cache/queries.ts';
+import { stored } from '../../workspace/stored.ts';
 import { modelOf } from '../cache/source-file.ts';
-import type { OpenFile } from '../interfaces.ts';
+import type { Model, OpenFile } from '../interfaces.ts';
 import { usesOf } from './uses.ts';
 
 export function withoutGeneralWrappers(file: OpenFile, locks: Locks): Locks {
@@ -39,7 +39,7 @@ function isJudgedAtCallers(file: OpenFile, { acquire }: FileLock, { analysis }: 
 }
 
 /** The calls of a file through which a run has sent a command whose defects this file reports. Those of a lock helper are its own. */
-const listKeyPassers = defineQuery('key passers', (model, path: string): Span[] => {
+const listKeyPassers = stored('key passers', (model: Model, path: string): Span[] => {
   const file = model.files.mayContainLock(path) ? model.open(path) : null;
   const isOwn = (node: Node): boolean => findFile(node)?.path === path;
   return attemptOr([], () => file?.localLocks().commands ?? [])

@@ -1,5 +1,5 @@
 /** Which files with a lock may take anything from a module: also a key, a TTL or a script, which have no calls for `uses.ts` to find. */
-import { memoizeByName } from 'lockproof-engine/memoize';
+import { tracked } from 'lockproof-engine/caches';
 import { addTo } from '../../support/groups.ts';
 import { isScript } from '../../workspace/languages.ts';
 import { mayContainLock, SENDS_ACQUIRE } from '../../workspace/prefilter.ts';
@@ -13,13 +13,13 @@ export function listLockImporters(model: Model, path: string): readonly string[]
   const { workspace } = model;
   const { index } = workspace;
   const repository = workspace.list(path).sources[0] ?? '';
-  const importers = model.derive('lockImporters', repository, () => {
+  const importers = model.store('fixed', 'lock importers', repository, () => {
     const byModule = new Map<string, string[]>();
     // Most files import the same few modules, and a barrel stands for hundreds.
-    const importsOf = memoizeByName((file) => [
+    const importsOf = tracked((file: string) => [
       ...new Set(index.importsOf(file).flatMap((module) => [...index.modulesBehind(module)])),
     ]);
-    for (const file of model.derive('lockFiles', repository, () => listLockFiles(model, path))) {
+    for (const file of model.store('fixed', 'lock files', repository, () => listLockFiles(model, path))) {
       const direct = importsOf(file);
       for (const module of new Set([...direct, ...direct.flatMap(importsOf)]))
         if (module !== file) addTo(byModule, module, file);

@@ -42,7 +42,8 @@ import { bindingOf } from '../../semantic/syntax/variables.ts';
 import { closureOf, getOrInsert } from '../../support/groups.ts';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
 import { isScript } from '../../workspace/languages.ts';
-import { defineQuery } from '../cache/queries.ts';
+import { stored } from '../../workspace/stored.ts';
+import { firstFileOf } from '../cache/keys.ts';
 import type { Model } from '../interfaces.ts';
 import type { Finding, HelperReference } from '../records/index.ts';
 import { askExporters, helpersReceivedBy } from './providers.ts';
@@ -68,7 +69,7 @@ export function listLockReferences(
   among: ReadonlySet<string>,
 ): LockReference[] {
   if (hasTrait(messageId, 'keepsExclusion') || !isSearched(model, path)) return [];
-  const all = model.derive('lock references', `${range.join()} ${path}`, () => {
+  const all = model.store('fixed', `lock references ${range.join()}`, path, () => {
     const file = model.parse(path);
     if (file instanceof Error) return [];
     const site = findNode(file.sourceCode.ast, range);
@@ -94,7 +95,7 @@ export function listLockReferences(
 }
 
 /** The files that may use a named function of a module or one of its helpers, and the names by which a new one would. It takes no run. */
-export const findReach = defineQuery('reach of helpers', (model, path: string, name: string) => {
+export const findReach = stored('reach of helpers', (model: Model, path: string, name: string) => {
   const file = isSearched(model, path) ? model.parse(path) : null;
   if (!file || file instanceof Error) return { files: [], names: [] };
   const own = listPrescanned(model, file.sourceCode.ast)
@@ -254,7 +255,7 @@ function isLikelyCallOf(model: Model, helper: FunctionNode, call: CallExpression
   const namesLock = written.some(hasLockWord) || (hasLockWord(name) && name !== lettersOf(name));
   const methods = model.helpers.exportedBy(path).map((each) => each.name);
   const hasRival = [name, ...(roleOf(model, helper) === 'release' ? methods : [])].some((method) =>
-    askExporters(model, path, method).some((other) => other !== path),
+    askExporters(model, firstFileOf(model, path), method).some((other) => other !== path),
   );
   return namesLock && !hasRival;
 }

@@ -3,20 +3,21 @@
  * which methods to look for in the rest of the project. Whether the receiver is that helper is decided in `receivers.ts`.
  */
 import type { Helper } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { isLockFunctionName, isWrapperAcquireName } from 'lockproof-engine/vocabulary';
 import { untracked } from 'lockproof-engine/reads';
-import { memoize } from '../../semantic/memoize.ts';
+import { recursive } from '../../semantic/recursive.ts';
 import { fileOf, type SourceFile } from '../../semantic/sources.ts';
-import { once } from '../../support/once.ts';
 import { escapeRegExp } from '../../support/regexp.ts';
 import type { Node } from '../../support/types.ts';
 import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.ts';
+import { stored } from '../../workspace/stored.ts';
+import { firstFileOf } from '../cache/keys.ts';
 import { readCallText, type CallText, type TextCall } from './call-text.ts';
 import { listFlagHelpers } from './flag-helpers.ts';
 import type { Model } from '../interfaces.ts';
-import { defineQuery, defineRepositoryQuery } from '../cache/queries.ts';
 
-export const mayImport = defineQuery('imports', (model, path: string, target: string) =>
+export const mayImport = stored('imports', (model: Model, path: string, target: string) =>
   model.workspace.index.mayImport(path, target),
 );
 
@@ -51,13 +52,13 @@ export function mayCallHelper(model: Model, caller: Caller): boolean {
 const listReceivedBy = (model: Model, { path, sourceCode: { text } }: SourceFile): Helper[] =>
   listReceivedHelpers(model, { path, text, imports: model.workspace.index.importsIn(path, text) });
 
-const askReceived = defineQuery('received helpers', (model, path: string) => {
+const askReceived = stored('received helpers', (model: Model, path: string) => {
   const file = model.parse(path);
   return file instanceof Error ? [] : listReceivedBy(model, file);
 });
 
-const readReceived = once((model: Model) =>
-  memoize((program: Node): readonly Helper[] => listReceivedBy(model, fileOf(program)), []),
+const readReceived = tracked((model: Model) =>
+  recursive((program: Node): readonly Helper[] => listReceivedBy(model, fileOf(program)), []),
 );
 
 /** The helpers that a file may call without importing them at its top. */
@@ -88,14 +89,16 @@ function listReceivedHelpers(
 
 /** The helpers of each exported class, object or set of functions, anywhere in the project, that acquires through a name. */
 const listHelpersBeside = (model: Model, path: string, method: string): Helper[] =>
-  (model.settingsFor(path).imports ? askExporters(model, path, method) : []).flatMap((provider) => {
-    const helpers = model.helpers.exportedBy(provider);
-    const owners = helpers.filter(({ name, role }) => name === method && role === 'acquire').map(ownerOf);
-    return helpers.filter((helper) => owners.includes(ownerOf(helper)));
-  });
+  (model.settingsFor(path).imports ? askExporters(model, firstFileOf(model, path), method) : []).flatMap(
+    (provider) => {
+      const helpers = model.helpers.exportedBy(provider);
+      const owners = helpers.filter(({ name, role }) => name === method && role === 'acquire').map(ownerOf);
+      return helpers.filter((helper) => owners.includes(ownerOf(helper)));
+    },
+  );
 
 /** The providers with a helper of this name. Nearly every lock file mentions `set`, so the answer must not depend on their texts. */
-export const askExporters = defineRepositoryQuery('exporters', (model, from, method: string) => {
+export const askExporters = stored('exporters', (model: Model, from: string, method: string) => {
   const lacksHelper = (other: string): boolean =>
     untracked(() => model.files.isApplicationCode(other)) && !model.helpers.hasHelper(other, method);
   return model.files

@@ -1,7 +1,7 @@
 /** Selects the files that a request reads: those of the application, those that may hold a lock, and those with a text. */
+import { tracked } from 'lockproof-engine/caches';
 import { untracked } from 'lockproof-engine/reads';
 import { codeOf } from '../../frontends/parse/components.ts';
-import { once } from '../../support/once.ts';
 import { ConfigError, recoverFrom } from '../../workspace/errors.ts';
 import { isGenerated } from '../../workspace/generated.ts';
 import { isScript } from '../../workspace/languages.ts';
@@ -9,18 +9,19 @@ import { mayCheckOwner } from '../../workspace/owner-checks.ts';
 import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../../workspace/prefilter.ts';
 import type { SearchScope } from '../../workspace/searches.ts';
 import type { TextFilter } from '../../workspace/source-index.ts';
+import { stored } from '../../workspace/stored.ts';
 import { defineFact, findFact } from '../../workspace/text-facts.ts';
+import { firstFileOf } from '../cache/keys.ts';
 import type { Files, Model } from '../interfaces.ts';
 import { mayCallHelper } from './providers.ts';
-import { defineQuery, defineRepositoryQuery } from '../cache/queries.ts';
 
 const IS_GENERATED = defineFact('generated', (text, path) => isGenerated(path, codeOf(text, path)));
 
-const askPrefilter = defineQuery('prefilter', (model, path: string) =>
+const askPrefilter = stored('prefilter', (model: Model, path: string) =>
   model.files.isRelevant(path, model.readCode(path), () => model.workspace.index.importsOf(path)),
 );
 
-const askSearch = defineRepositoryQuery('search', (model, from, filter: string, ...needles: string[]) =>
+const askSearch = stored('search', (model: Model, from: string, filter: string, ...needles: string[]) =>
   model.files.searchAnew(from, needles, findFact(filter) as TextFilter | undefined),
 );
 
@@ -63,7 +64,7 @@ export class FileSelection implements Files {
     // The previews are a bundle of their own, so their filters are not among the facts of this one.
     return filter && findFact(filter.id) !== filter
       ? this.searchAnew(from, needles, filter)
-      : [...askSearch(this.model, from, filter?.id ?? '', ...needles)];
+      : [...askSearch(this.model, firstFileOf(this.model, from), filter?.id ?? '', ...needles)];
   }
 
   searchAnew(from: string, needles: readonly string[], filter?: TextFilter): string[] {
@@ -73,7 +74,7 @@ export class FileSelection implements Files {
   }
 
   /** Tests are often half of a project's text. */
-  private readonly withoutTests = once((listing: SearchScope): SearchScope => {
+  private readonly withoutTests = tracked((listing: SearchScope): SearchScope => {
     // An invalid configuration is reported only if a search finds one of its files.
     const tests = listing.sources.filter((path) =>
       recoverFrom(ConfigError, false, () => this.isSkippedTest(path)),

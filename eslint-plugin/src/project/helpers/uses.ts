@@ -26,7 +26,7 @@ import { calledAs } from '../../semantic/syntax/place.ts';
 import { supertypesOf } from '../../semantic/types/contracts.ts';
 import { distinct, groupBy } from '../../support/groups.ts';
 import type { CallExpression, FunctionNode, Node, Span } from '../../support/types.ts';
-import { defineQuery } from '../cache/queries.ts';
+import { stored } from '../../workspace/stored.ts';
 import { modelOf } from '../cache/source-file.ts';
 import type { Model } from '../interfaces.ts';
 import { listInjectedCalls } from './injected-calls.ts';
@@ -86,9 +86,9 @@ export function listUserFiles(helper: FunctionNode, { onlyCalls = false } = {}):
   return [...new Set([...naming, ...resolved])].filter((path) => !onlyCalls || mayCall(path));
 }
 
-const askUses = defineQuery(
+const askUses = stored(
   'helper uses',
-  (model, path: string, name: string, index: string, extent: Extent): HelperUses => {
+  (model: Model, path: string, name: string, index: string, extent: Extent): HelperUses => {
     const helper = listNamed(model, path, name)[Number(index)];
     return helper ? searchUses(helper, extent) : { uses: [], isComplete: false, isExported: false };
   },
@@ -216,7 +216,7 @@ interface FollowedCall extends Span {
 }
 
 /** As plain data, this outlives the traces, so the file is not analysed again for another helper. */
-export const listFollowedCalls = defineQuery('followed calls', (model, path: string): FollowedCall[] => {
+export const listFollowedCalls = stored('followed calls', (model: Model, path: string): FollowedCall[] => {
   const file = model.files.mayContainLock(path) ? model.open(path) : null;
   if (!file) return [];
   const { commands, locks, undecided } = file.locks();

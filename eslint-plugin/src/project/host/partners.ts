@@ -12,9 +12,9 @@ import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../../locks/groups.ts';
 import { listHolds, type Hold } from '../../locks/holds.ts';
 import { maySendAcquire } from '../../workspace/prefilter.ts';
+import { stored } from '../../workspace/stored.ts';
 import { defineFacts } from '../../workspace/text-facts.ts';
 import { mayImport } from '../helpers/providers.ts';
-import { defineQuery } from '../cache/queries.ts';
 import { attemptOr } from '../../workspace/errors.ts';
 import { findKeyFiles, findLiteralFiles } from '../key-search/files.ts';
 import type { Model, OpenFile } from '../interfaces.ts';
@@ -109,11 +109,11 @@ export function findDataKeys(
   );
 }
 
-const readWrittenKeys = defineQuery('written keys', (model, path: string): WrittenKey[] =>
+const readWrittenKeys = stored('written keys', (model: Model, path: string): WrittenKey[] =>
   attemptOr([], () => listWrittenKeys(model.open(path)?.localLocks().analysis.traces ?? [])),
 );
 
-const readHolds = defineQuery('holds', (model, path: string): Hold[] => {
+const readHolds = stored('holds', (model: Model, path: string): Hold[] => {
   const locks = attemptOr(null, () => model.open(path)?.localLocks());
   return locks ? listHolds(locks) : [];
 });
@@ -144,7 +144,7 @@ const acquiresNear = defineFacts(
       ),
 );
 
-const readGroups = defineQuery('groups', (model, path: string): FileGroup[] => {
+const readGroups = stored('groups', (model: Model, path: string): FileGroup[] => {
   const file = model.open(path);
   const groups = attemptOr([], () => (file ? groupCommands(file.localLocks()) : []));
   return groups.map((group) => ({ ...group, file: path }));

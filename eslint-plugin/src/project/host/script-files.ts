@@ -1,10 +1,18 @@
 /** Gives the engine the project's `.lua` files, and the files that define custom commands. */
 import { dirname, join, relative } from 'node:path';
 import { foldersAbove } from '../../workspace/files.ts';
+import { stored } from '../../workspace/stored.ts';
 import type { Model } from '../interfaces.ts';
 import { matching } from '../../workspace/text-facts.ts';
 
 const DEFINES_COMMAND = matching(/define(?:Command|Script)\(/);
+
+const askDefiners = stored('definers', ({ files }: Model, from: string, command: string) =>
+  files
+    .search(from, [command], DEFINES_COMMAND)
+    .filter(files.isApplicationCode)
+    .map((path) => `./${relative(dirname(from), path)}`),
+);
 
 export function createScriptFiles(model: Model) {
   const paths = new Map<string, string>();
@@ -23,12 +31,6 @@ export function createScriptFiles(model: Model) {
       return text;
     },
     pathOf: (text: string) => paths.get(text),
-    findDefiners: (from: string, command: string): string[] =>
-      model.derive('definers', `${command} ${from}`, () =>
-        model.files
-          .search(from, [command], DEFINES_COMMAND)
-          .filter(model.files.isApplicationCode)
-          .map((path) => `./${relative(dirname(from), path)}`),
-      ),
+    findDefiners: (from: string, command: string): string[] => askDefiners(model, from, command),
   };
 }

@@ -5,12 +5,12 @@ import type { TextFilter } from '../../workspace/source-index.ts';
 import { attemptOr } from '../../workspace/errors.ts';
 import { listKeyDefinitions } from '../../semantic/strings/key-definitions.ts';
 import { isScript } from '../../workspace/languages.ts';
+import { stored } from '../../workspace/stored.ts';
 import type { Model } from '../interfaces.ts';
 import { escapeRegExp } from '../../support/regexp.ts';
 import { listMentions } from './mentions.ts';
 import { codeOf } from '../../frontends/parse/components.ts';
 import { defineFacts, findFact } from '../../workspace/text-facts.ts';
-import { defineQuery } from '../cache/queries.ts';
 import { listLoweredImports } from '../helpers/graph.ts';
 
 /** The files with a string that spells the key, whole or as a list of its segments. */
@@ -37,7 +37,7 @@ const isSamePart = (part: string, other: string): boolean =>
   trimColons(part) === trimColons(other) && (!/^\w+:$/.test(part) || other.endsWith(':'));
 
 /** Adds the files that import the key from `from`, from its imports, or from one of `literalFiles`. */
-export const findKeyFiles = defineQuery('key files', (model, from: string, pattern: string): string[] => {
+export const findKeyFiles = stored('key files', (model: Model, from: string, pattern: string): string[] => {
   const literalFiles = findLiteralFiles(model, pattern, from);
   const files = new Set([from, ...literalFiles.filter(model.files.isApplicationCode)]);
   const definers = new Set([...files, ...listKeyImports(model, from, pattern)]);
@@ -84,15 +84,15 @@ const endsKey = defineFacts(
     ),
 );
 
-const searchKeyImports = defineQuery('key imports', (model, path: string, word: string): string[] => {
+const searchKeyImports = stored('key imports', (model: Model, path: string, word: string): string[] => {
   const { index } = model.workspace;
   const imports = word !== '' && model.settingsFor(path).imports ? listImports(model, path) : [];
   return imports.filter((each) => index.mayMention(each, word) && index.read(each, endsKey(word)));
 });
 
-const readDefinitions = defineQuery(
+const readDefinitions = stored(
   'definitions',
-  (model, path: string): ReadonlyMap<string, (string | null)[]> => {
+  (model: Model, path: string): ReadonlyMap<string, (string | null)[]> => {
     // Any new constant may be one.
     markRead(path);
     const parsed = model.parse(path);

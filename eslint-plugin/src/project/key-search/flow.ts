@@ -16,6 +16,8 @@ import { evaluateString, keyPatternOf, keyPatternsOf, type Part } from '../../se
 import { isConcatenation, traceValue, type Flow } from '../../semantic/flow/trace.ts';
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.ts';
 import type { Node, Span } from '../../support/types.ts';
+import { stored } from '../../workspace/stored.ts';
+import type { Model } from '../interfaces.ts';
 import { findClientPrefixes, findOtherReads } from './aliases.ts';
 import { addsSuffix, traceKey, completeByCallers, type KeyEnds } from './ends.ts';
 import { findKeyInData, findScriptsSpelling, findTextMentions, findTextReaders } from './mentions.ts';
@@ -23,7 +25,6 @@ import { findPieces, stringsIn, stringsWith, withHome, type Pieces } from './pie
 import { listPatterns, listSpellings, listUnseenCallers } from './spellings.ts';
 import { matchesGlob } from '../../support/regexp.ts';
 import { defineFact } from '../../workspace/text-facts.ts';
-import { defineQuery } from '../cache/queries.ts';
 import { modelOf } from '../cache/source-file.ts';
 import { isScript } from '../../workspace/languages.ts';
 import { detach } from '../../workspace/words.ts';
@@ -122,7 +123,7 @@ function listGlobs(text: string): string[] {
 }
 
 /** A glob may end inside a word, or get all its words from callers, so no word of the key leads to it. */
-const findScans = defineQuery('scans', (model, from: string, own: string, name: string) =>
+const findScans = stored('scans', (model: Model, from: string, own: string, name: string) =>
   model.files
     .search(from, [name], SCANS)
     .filter((path) => path !== from && !model.workspace.isTest(path))
@@ -137,9 +138,9 @@ const FITS = {
 
 type Holes = keyof typeof FITS;
 
-const findWiderFiles = defineQuery(
+const findWiderFiles = stored(
   'wider files',
-  (model, from: string, own: string, word: string, holes: Holes) =>
+  (model: Model, from: string, own: string, word: string, holes: Holes) =>
     findScriptsSpelling(model, from, word, ({ pattern, isGlob: hasStar }) =>
       hasStar
         ? isListedBy(own, pattern)

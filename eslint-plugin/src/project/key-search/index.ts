@@ -5,10 +5,10 @@
  * 2. In each, every call that receives the key is a use or a gap (`references.ts`). A verdict needs no more, and this is cached per file.
  * 3. A fix has to rule out any other reader, so for it the search follows the key's strings through the project (`flow.ts`).
  */
+import { tracked } from 'lockproof-engine/caches';
 import type { FileLock } from '../../locks/index.ts';
 import { lazySearch } from '../../semantic/sources.ts';
 import { getOrInsert } from '../../support/groups.ts';
-import { once } from '../../support/once.ts';
 import type { OpenFile } from '../interfaces.ts';
 import type { LockFragment } from '../records/index.ts';
 import { followKey, type KeyFlow } from './flow.ts';
@@ -19,7 +19,7 @@ export interface LockRecord extends LockFragment {
   readonly flow: () => KeyFlow;
 }
 
-const recordsOf = once(() => new WeakMap<FileLock, LockRecord>());
+const recordsOf = tracked<object, WeakMap<FileLock, LockRecord>>(() => new WeakMap());
 
 /** The lock with its uses in the whole repository. All findings and fixes of a lock share one record until a file changes. */
 export function recordOf(file: OpenFile, lock: FileLock): LockRecord {

@@ -2,17 +2,18 @@
  * Reads the strings around a key's words from unparsed text, in any language. This chooses the files worth parsing, and is all that
  * is known of a file without a tree.
  */
+import { tracked } from 'lockproof-engine/caches';
 import { covers, isDistinctive, isListedBy, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
 import type { SourceFile } from '../../semantic/sources.ts';
-import { lazy, once } from '../../support/once.ts';
 import { escapeRegExp } from '../../support/regexp.ts';
 import type { Span } from '../../support/types.ts';
 import { isScript } from '../../workspace/languages.ts';
+import { stored } from '../../workspace/stored.ts';
 import { detach, splitsWord } from '../../workspace/words.ts';
 import { distinct, getOrInsert } from '../../support/groups.ts';
 import { defineFacts, matching } from '../../workspace/text-facts.ts';
+import { firstFileOf } from '../cache/keys.ts';
 import type { Model } from '../interfaces.ts';
-import { defineQuery, defineRepositoryQuery } from '../cache/queries.ts';
 import { modelOf } from '../cache/source-file.ts';
 
 interface Mention {
@@ -73,7 +74,7 @@ interface FileMentions {
 }
 
 /** The keys of a project share their commonest words. */
-const mentionsByWord = once(() => new Map<string, () => readonly FileMentions[]>());
+const mentionsByWord = tracked<object, Map<string, () => readonly FileMentions[]>>(() => new Map());
 
 /** The mentions of a word in the file itself, and in the application's files in JavaScript or in the other languages. */
 function findMentions(file: SourceFile, word: string, inScripts: boolean): FileMentions[] {
@@ -83,7 +84,7 @@ function findMentions(file: SourceFile, word: string, inScripts: boolean): FileM
     mentions: listMentions(project.textOf(path) ?? '', word),
   });
   const others = getOrInsert(mentionsByWord(project.generation()), `${String(inScripts)} ${word}`, () =>
-    lazy(() =>
+    tracked(() =>
       project
         .codeContaining(word, inScripts ? undefined : SENDS_GET)
         .filter((path) => isScript(path) === inScripts && !project.isTest(path))
@@ -110,7 +111,7 @@ const spellingsOf = defineFacts(
 );
 
 /** The keys of a project share their commonest words. */
-const askSpellings = defineRepositoryQuery('spellings', (model, from, word: string) => {
+const askSpellings = stored('spellings', (model: Model, from: string, word: string) => {
   const { workspace } = model;
   const scripts = model.files
     .search(from, [word])
@@ -127,7 +128,7 @@ export function findScriptsSpelling(
   word: string,
   test: (spelling: Spelling, path: string) => boolean,
 ): string[] {
-  return askSpellings(model, from, word).flatMap(({ path, spellings }) =>
+  return askSpellings(model, firstFileOf(model, from), word).flatMap(({ path, spellings }) =>
     path !== from && spellings.some((spelling) => test(spelling, path)) ? path : [],
   );
 }
@@ -217,9 +218,9 @@ export function isOperandOfDelete({ project }: SourceFile, { path, range: [offse
 }
 
 /** Programs in languages that are not analysed, such as PHP or shell, which spell the key. It may be unquoted. */
-const findForeignMentions = defineQuery(
+const findForeignMentions = stored(
   'foreign mentions',
-  ({ workspace }, from: string, pattern: string): (Span & { readonly sendsGet: boolean })[] => {
+  ({ workspace }: Model, from: string, pattern: string): (Span & { readonly sendsGet: boolean })[] => {
     const parts = pattern.split('*').filter(isDistinctive);
     if (parts.length === 0) return [];
     const spelling = new RegExp(`(?<![\\w:])${parts.map(escapeRegExp).join('.*')}`, 'g');
@@ -242,7 +243,7 @@ export const findKeyInData = (file: SourceFile, pattern: string): Span[] =>
 /** A baseline or a report of Lockproof quotes the keys of its findings, under any file name. */
 const OWN_REPORT = /"lockproof\/(?:no|require)-/;
 
-const askKeyInData = defineQuery('key in data', ({ workspace }, from: string, pattern: string): Span[] => {
+const askKeyInData = stored('key in data', ({ workspace }: Model, from: string, pattern: string): Span[] => {
   const parts = pattern.split('*').filter(isDistinctive);
   if (parts.length === 0) return [];
   const whole = parts.map(escapeRegExp).join('\\S*');

@@ -1,14 +1,14 @@
 /** Finds the strings of the project that are a lock's key, or a piece from which it is built. */
+import { tracked } from 'lockproof-engine/caches';
 import { isDistinctive, isPieceOf, wordsOf } from 'lockproof-engine/key-patterns';
 import { defineScan } from 'lockproof-engine/scans';
 import { fileOf, limitSearch, nodesIn, openProgram, spanOf } from '../../semantic/sources.ts';
-import { once } from '../../support/once.ts';
 import { escapeRegExp } from '../../support/regexp.ts';
 import type { Node, Span } from '../../support/types.ts';
 import { isScript } from '../../workspace/languages.ts';
+import { stored } from '../../workspace/stored.ts';
 import { defineFacts } from '../../workspace/text-facts.ts';
 import type { Model } from '../interfaces.ts';
-import { defineQuery } from '../cache/queries.ts';
 import { modelOf } from '../cache/source-file.ts';
 import { spellsKeyInLua } from './aliases.ts';
 import { traceKey } from './ends.ts';
@@ -20,7 +20,7 @@ interface Written {
 }
 
 /** The literals and templates of a file, each with its own text. */
-export const stringsIn: (program: Node) => readonly Written[] = once((program: Node) =>
+export const stringsIn: (program: Node) => readonly Written[] = tracked((program: Node) =>
   nodesIn(program).flatMap<Written>((node) => {
     if (node.type === 'Literal') return typeof node.value === 'string' ? { node, text: node.value } : [];
     return node.type === 'TemplateLiteral'
@@ -44,9 +44,9 @@ export function withHome(from: Node, others: readonly string[]): readonly string
   return limitSearch([...(isScript(path) ? [path] : []), ...others]);
 }
 
-const findRarestWord = defineQuery(
+const findRarestWord = stored(
   'rarest word',
-  (model, from: string, own: string): string | undefined =>
+  (model: Model, from: string, own: string): string | undefined =>
     wordsOf(own).toSorted(
       (a, b) => model.files.search(from, [a]).length - model.files.search(from, [b]).length,
     )[0],
@@ -86,7 +86,7 @@ export function findPieces(from: Node, wanted: Omit<PieceSearch, 'word'>): Piece
 }
 
 /** Most strings with a word of the key never become the key. A fix does not depend on the files that have only such strings. */
-const findFilesWithKey = defineQuery('files with key', (model, from: string, given: string) => {
+const findFilesWithKey = stored('files with key', (model: Model, from: string, given: string) => {
   const search = JSON.parse(given) as PieceSearch;
   const paths = findScriptsSpelling(model, from, search.word, ({ pattern }, path) =>
     isPiece(model, path, pattern, search),
@@ -94,7 +94,7 @@ const findFilesWithKey = defineQuery('files with key', (model, from: string, giv
   return limitSearch(paths).filter((path) => leadsToKey(model, path, given));
 });
 
-const leadsToKey = defineQuery('leads to key', (model, path: string, given: string): boolean => {
+const leadsToKey = stored('leads to key', (model: Model, path: string, given: string): boolean => {
   const search = JSON.parse(given) as PieceSearch;
   const file = model.parse(path);
   if (file instanceof Error) return true;

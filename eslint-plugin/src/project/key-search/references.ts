@@ -15,6 +15,7 @@ import { commandName, type RedisCommand } from '../../semantic/redis/commands.ts
 import { placeOf } from '../../semantic/syntax/place.ts';
 import type { CallExpression, Node, Variable } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
+import { stored } from '../../workspace/stored.ts';
 import { isHarmlessCall } from './escapes.ts';
 import { createUse, describeUses, patternOfKey } from '../records/uses.ts';
 import { listKeyImports } from './files.ts';
@@ -32,17 +33,16 @@ import { isSentForOtherKeys } from '../../semantic/strings/passed-keys.ts';
 import { findListParameter, findMappedList } from '../../semantic/flow/key-lists.ts';
 import { resolve } from '../../semantic/resolution/values.ts';
 import { matching } from '../../workspace/text-facts.ts';
-import { defineQuery } from '../cache/queries.ts';
 import { findBodyAround } from '../../frontends/parse/observed.ts';
 
 /** By key pattern. */
 type References = Map<string, (Use | Gap)[]>;
 
-export const findReferences = defineQuery(
+export const findReferences = stored(
   'references',
-  (model, path: string, pattern: string): readonly (Use | Gap)[] => {
+  (model: Model, path: string, pattern: string): readonly (Use | Gap)[] => {
     const imports = listKeyImports(model, path, pattern);
-    const references = model.derive('references', [path, ...imports].join('\n'), () => {
+    const references = model.store('fixed', ['references of file', ...imports].join('\n'), path, () => {
       const file = model.parse(path);
       return file instanceof Error ? file : attempt(() => listReferences(model, file, imports));
     });
@@ -57,7 +57,7 @@ export const findReferences = defineQuery(
 const MAY_RE_EXPORT = matching(/\bexport\s*(?:\*|\{[^}]*\}\s*from)|[:=.]\s*require\(['"]\./);
 
 /** What a file's analysis saw. As plain data it outlives the traces, so the file is not analysed again for another key. */
-const listTracedUses = defineQuery('traced', (model, path: string): [string, Use[]][] => {
+const listTracedUses = stored('traced', (model: Model, path: string): [string, Use[]][] => {
   const file = model.files.mayContainLock(path) ? model.open(path) : null;
   if (!file) return [];
   const { commands, analysis } = file.locks();
@@ -103,7 +103,7 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
   };
   // Each function's share is stored by itself, so that an edit repeats only that of the edited one.
   const describeBody = (body: string, calls: readonly CallExpression[]): [string, Use | Gap][] =>
-    model.deriveMovable(['references in', body, ...imports].join('\n'), file.path, () => {
+    model.store('movable', ['references in', body, ...imports].join('\n'), file.path, () => {
       model.parse(file.path);
       markRead(body);
       listTracedUses(model, file.path);

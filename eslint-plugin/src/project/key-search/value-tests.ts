@@ -3,8 +3,9 @@ import { isDistinctive } from 'lockproof-engine/key-patterns';
 import type { SourceFile } from '../../semantic/sources.ts';
 import { escapeRegExp } from '../../support/regexp.ts';
 import type { Span } from '../../support/types.ts';
+import { stored } from '../../workspace/stored.ts';
+import { firstFileOf } from '../cache/keys.ts';
 import type { Model } from '../interfaces.ts';
-import { defineQuery, defineRepositoryQuery } from '../cache/queries.ts';
 import { modelOf } from '../cache/source-file.ts';
 import { pointAt } from './mentions.ts';
 
@@ -13,10 +14,10 @@ export const findTestsOfValue = (file: SourceFile, pattern: string, value: strin
   askTestsOfValue(modelOf(file), file.path, pattern, value);
 
 /** A value such as `1` occurs in most files, so a fix depends only on the answer. */
-const askTestsOfValue = defineQuery('tests of value', searchTests);
+const askTestsOfValue = stored('tests of value', searchTests);
 
 /** All locks of a project ask for `NX`. */
-const askTestsWith = defineRepositoryQuery('tests with', ({ workspace }, from, word: string) =>
+const askTestsWith = stored('tests with', ({ workspace }: Model, from: string, word: string) =>
   workspace.search(from, [word]).filter((path) => workspace.isTest(path)),
 );
 
@@ -38,16 +39,16 @@ function searchTests(model: Model, own: string, pattern: string, value: string):
     `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
   );
   const parts = pattern.split('*').filter(isDistinctive);
-  return [...new Set([value, 'NX', 'nx'].flatMap((word) => askTestsWith(model, own, word)))].flatMap(
-    (path) => {
-      const text = workspace.store.readText(path) ?? '';
-      const offset = text.search(expectation);
-      if (offset < 0) return [];
-      const imported = workspace.index.importsIn(path, text);
-      const texts = [text, ...imported.map((module) => workspace.store.readText(module) ?? '')];
-      return importsModule.test(text) || parts.some((part) => texts.some((one) => one.includes(part)))
-        ? pointAt(path, offset)
-        : [];
-    },
-  );
+  return [
+    ...new Set([value, 'NX', 'nx'].flatMap((word) => askTestsWith(model, firstFileOf(model, own), word))),
+  ].flatMap((path) => {
+    const text = workspace.store.readText(path) ?? '';
+    const offset = text.search(expectation);
+    if (offset < 0) return [];
+    const imported = workspace.index.importsIn(path, text);
+    const texts = [text, ...imported.map((module) => workspace.store.readText(module) ?? '')];
+    return importsModule.test(text) || parts.some((part) => texts.some((one) => one.includes(part)))
+      ? pointAt(path, offset)
+      : [];
+  });
 }

@@ -3,6 +3,7 @@ import { BASES, callStack, isStartedSideBySide, registersExitHook, type BasisNam
 import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { ancestorsOf, boundNames, contains, functionName, isFunction } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../locks/index.ts';
+import { recursive } from '../../semantic/recursive.ts';
 import { calleeName, parentOf } from '../../semantic/syntax/ast.ts';
 import { qualifiedNameOf } from '../../semantic/effects/built-ins.ts';
 import { targetOf } from '../../semantic/resolution/definitions.ts';
@@ -26,7 +27,6 @@ import type { Gap } from '../records/index.ts';
 import { modelOf } from '../cache/source-file.ts';
 import { listCallerFiles, locksThrough } from '../helpers/token-callers.ts';
 import { findUseOfHandle } from './handle-uses.ts';
-import { memoize } from '../../semantic/memoize.ts';
 
 /** Finds the code, or the path of the file, that speaks against an assumption. */
 type Search = (file: OpenFile, lock: FileLock) => Node | string | undefined;
@@ -123,7 +123,7 @@ const acquiresInRun = (fn: Node, file: OpenFile): boolean =>
     );
 
 /** True for code that only an exit hook leads to. */
-const isOnlyAtExit = memoize((node: Node): boolean => {
+const isOnlyAtExit = recursive((node: Node): boolean => {
   if (ancestorsOf(node).some(registersExitHook)) return true;
   const fn = ancestorsOf(node).findLast(isFunction);
   const references = (fn && listResolvedReferences(fn)) ?? [];

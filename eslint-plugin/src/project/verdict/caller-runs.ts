@@ -5,10 +5,10 @@ import type { FileLock } from '../../locks/index.ts';
 import { findFile, spanOf, textOf } from '../../semantic/sources.ts';
 import type { Node, Span } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
-import { defineQuery } from '../cache/queries.ts';
+import { stored } from '../../workspace/stored.ts';
 import { modelOf } from '../cache/source-file.ts';
 import { listUserFiles } from '../helpers/uses.ts';
-import type { OpenFile } from '../interfaces.ts';
+import type { Model, OpenFile } from '../interfaces.ts';
 import { functionsAround } from '../../semantic/syntax/ast.ts';
 
 export interface Sighted extends Pick<Finding, 'confidence' | 'defect'> {
@@ -64,7 +64,7 @@ export function findCommand({ site, keyState, baselineTrace, faultTrace }: Sight
   return sent.find((command) => meetsKey(command, keyState)) ?? sent[0];
 }
 
-const listRuns = defineQuery('runs of callers', (model, path: string): CallerRun[] => {
+const listRuns = stored('runs of callers', (model: Model, path: string): CallerRun[] => {
   const locks = attempt(
     () => (model.files.mayContainLock(path) ? model.open(path) : null)?.locks().locks ?? [],
   );

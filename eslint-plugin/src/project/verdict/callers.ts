@@ -6,12 +6,12 @@ import type { LockCall, Locks } from '../../locks/index.ts';
 import { isInvocation } from '../../semantic/syntax/functions.ts';
 import type { Node } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
+import { stored } from '../../workspace/stored.ts';
 import { listFilesNaming } from '../helpers/naming-files.ts';
 import { idOfLocation } from './fragments.ts';
 import type { Model, OpenFile } from '../interfaces.ts';
 import { placeOf } from '../../semantic/syntax/place.ts';
 import { locate } from '../../semantic/sources.ts';
-import { defineQuery } from '../cache/queries.ts';
 import type { Location } from '../records/index.ts';
 
 /** The sites of the file's unconfirmed locks, and of its halves of locks, that a caller in another file confirms. */
@@ -70,7 +70,7 @@ function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
 }
 
 /** Where a defect of each command of a file's confirmed locks would be reported. */
-const listConfirmedSites = defineQuery('confirmed sites', (model, path: string): Location[] => {
+const listConfirmedSites = stored('confirmed sites', (model: Model, path: string): Location[] => {
   const locks = attempt(() => model.open(path)?.localLocks().locks ?? []);
   return (
     (locks instanceof Error ? [] : locks)

@@ -1,10 +1,10 @@
 /** Converts a file's analysis, which holds syntax nodes and traces, to plain data. */
 import { relative, sep } from 'node:path';
 import { EVIDENCE_TEXTS } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { distinct } from '../../support/groups.ts';
 import type { FileLock } from '../../locks/index.ts';
-import { once } from '../../support/once.ts';
 import type { OpenFile } from '../interfaces.ts';
 import { listUnusedAnnotations } from '../../semantic/syntax/annotations.ts';
 import { describeBases, listUnfollowed, mergeBases } from './basis.ts';
@@ -18,7 +18,7 @@ import { describeUses, listAcquirers, patternOfKey } from '../records/uses.ts';
 import { listWritten } from '../records/written.ts';
 
 /** The places where the engine gave up, each with the lock that it affects. */
-export const listEngineGaps = once(({ locks, settings }: OpenFile) =>
+export const listEngineGaps = tracked(({ locks, settings }: OpenFile) =>
   locks().analysis.gaps.flatMap(({ kind, site, detail }) => {
     const location = locate(site);
     return location

@@ -4,13 +4,13 @@
  * caller's run shows is reported at the caller, unless `adopted.ts` reports it in the helper.
  */
 import { localSite, obligationRefutedBy, type Command, type Sighting } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { contains } from 'lockproof-engine/syntax';
 import type { Locks } from '../../locks/index.ts';
 import { unguardedEffects } from '../../locks/scripts.ts';
 import { findOptionalToken } from '../../semantic/redis/optional-token.ts';
 import { findFile } from '../../semantic/sources.ts';
 import { distinct } from '../../support/groups.ts';
-import { lazy } from '../../support/once.ts';
 import type { Node } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
 import type { OpenFile } from '../interfaces.ts';
@@ -56,7 +56,7 @@ export function withHelperDefects(file: OpenFile, locks: Locks): Locks {
   );
   if (foreign.length === 0) return locks;
   // The helpers are analysed on demand, because their own analysis may ask for this file's.
-  const added = lazy(() => {
+  const added = tracked(() => {
     const moved = foreign.flatMap((sighting) => {
       const command = findCommand(sighting);
       const call = command && localSite(command);

@@ -1,10 +1,10 @@
 /** Joins the fragments of file summaries into one record per lock. */
 import { BASES, hasTrait, isTokenDefect } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord, isGenericName, isStoringName } from 'lockproof-engine/vocabulary';
 import { locationOf } from '../../frontends/parse/lines.ts';
 import { distinct, groupBy } from '../../support/groups.ts';
-import { once } from '../../support/once.ts';
 import { matchesGlob } from '../../support/regexp.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { Text } from '../../support/text.ts';
@@ -19,7 +19,7 @@ import { createGap, isAdvisory } from '../records/texts.ts';
 
 type SummaryOf = (path: string, asksCallers?: boolean) => FileSummary;
 
-const indexOf = once(({ findings, suppressed, locks, references }: FileSummary) => ({
+const indexOf = tracked(({ findings, suppressed, locks, references }: FileSummary) => ({
   references: new Map(references),
   findings: groupBy(findings, ({ lockId }) => lockId),
   suppressed: groupBy(suppressed, ({ lockId }) => lockId),

@@ -5,6 +5,7 @@
 import { isLogApi, isLogMethod } from 'lockproof-engine/logging';
 import { contains, isFunction } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../support/types.ts';
+import { recursive } from '../recursive.ts';
 import {
   calledOn,
   calleeName,
@@ -21,7 +22,6 @@ import { isCollection } from '../redis/clients.ts';
 import { replyNode } from '../redis/commands.ts';
 import { isEmptyValue, targetOf, valuesOf, type Definition } from '../resolution/definitions.ts';
 import { isInvocation, resultsOf, type Invocation } from '../syntax/functions.ts';
-import { memoize } from '../memoize.ts';
 import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.ts';
 import { nodesIn } from '../sources.ts';
 import { resolve } from '../resolution/values.ts';
@@ -40,7 +40,7 @@ export function isLogCall(node: Node): boolean {
   return node.type === 'CallExpression' && effectOfCall(node) === 'log' && !passesResultOn(node);
 }
 
-const passesResultOn: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
+const passesResultOn: (call: CallExpression) => boolean = recursive<CallExpression, boolean>((call) => {
   const fn = parentOf(replyNode(call))?.type === 'ExpressionStatement' ? null : targetOf(call.callee);
   return !!fn && !resultsOf(fn).every((result) => isEmptyValue(result) || isLogCall(unwrap(result)));
 }, false);
@@ -80,7 +80,7 @@ const PLATFORM_VALUE =
 const READS_VALUE =
   /^(?:to[A-Z]\w*|at|charAt|concat|(?:starts|ends)With|every|filter|find|flatMap|forEach|getTime|includes|indexOf|join|map|match|pad(?:Start|End)|reduce|repeat|replace(?:All)?|slice|some|split|substring|test|trim)$/;
 
-const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((call) => {
+const effectOfCall: (call: Invocation) => Effect = recursive<Invocation, Effect>((call) => {
   const { callee } = call;
   const [receiver, method] = call.type === 'CallExpression' ? [calledOn(call), calleeName(call) ?? ''] : [];
   const name =
@@ -145,7 +145,7 @@ function isWholeAction(call: Invocation): boolean {
 export const isSentence = (node: Node): boolean =>
   /\p{L}\s+\p{L}|\p{Script=Han}{2}/u.test(textWithHoles(node, '') ?? '');
 
-const effectOfCode: (fn: Node) => Effect = memoize<Node, Effect>((fn) => {
+const effectOfCode: (fn: Node) => Effect = recursive<Node, Effect>((fn) => {
   let effect: Effect = 'none';
   for (const node of nodesIn(fn)) {
     if (node.type === 'AwaitExpression' || storesOutside(node)) return 'other';

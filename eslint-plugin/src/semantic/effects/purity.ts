@@ -1,8 +1,8 @@
 /** Which expressions a fix may move or drop. */
+import { recursive } from '../recursive.ts';
 import { calledOn, calleeName } from '../syntax/ast.ts';
 import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.ts';
 import { targetOf } from '../resolution/definitions.ts';
-import { memoize } from '../memoize.ts';
 import { hasNodeOfType, nodesIn } from '../sources.ts';
 import { hasType } from '../types/infer.ts';
 import type { CallExpression, Node, TSESTree } from '../../support/types.ts';
@@ -22,7 +22,7 @@ function isPureConstruction(node: TSESTree.NewExpression): boolean {
   return name === 'Date' ? node.arguments.every(isNumber) : name === 'Map' && node.arguments.length === 0;
 }
 
-const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
+const isPureCall: (call: CallExpression) => boolean = recursive<CallExpression, boolean>((call) => {
   const fn = targetOf(call.callee);
   if (fn) return !fn.async && isPure(fn.body) && !hasNodeOfType(fn.body, 'ThrowStatement');
   return (

@@ -7,8 +7,8 @@ import {
   someOwnNode,
 } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
-import { memoize } from '../memoize.ts';
 import { IMPORTS } from '../reach.ts';
+import { recursive } from '../recursive.ts';
 import { valuesOf } from '../resolution/definitions.ts';
 import { calleeName, unwrap } from '../syntax/ast.ts';
 import { resultsOf } from '../syntax/functions.ts';
@@ -26,7 +26,7 @@ export function mayReject(call: CallExpression): boolean | null {
 }
 
 /** True if a function throws, or waits for a call that may fail, outside of a `try` that catches the error. */
-const letsErrorOut: (fn: FunctionNode) => boolean = memoize<FunctionNode, boolean>((fn) => {
+const letsErrorOut: (fn: FunctionNode) => boolean = recursive<FunctionNode, boolean>((fn) => {
   const raises = (node: Node): boolean =>
     node.type === 'ThrowStatement' || (node.type === 'AwaitExpression' && isFallible(node.argument));
   // No `catch` sees the failure of a promise that is returned.

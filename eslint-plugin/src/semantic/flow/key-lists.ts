@@ -1,13 +1,13 @@
 /** Finds the parameter whose list of keys a store's function sends, as a whole or item by item. */
 import { contains } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { recursive } from '../recursive.ts';
 import { resolve } from '../resolution/values.ts';
 import { fileOf } from '../sources.ts';
 import { calledOn, calleeName, functionOf } from '../syntax/ast.ts';
 import { isInvocation, listOfItem, parametersOf, type Invocation } from '../syntax/functions.ts';
 import { bindingOf, gainsElements, variableNamesIn } from '../syntax/variables.ts';
 import { copiesList, findStringArgument, type StringArgument } from './string-argument.ts';
-import { memoize } from '../memoize.ts';
 
 /** The parameter that a key, or a list of keys, is made of. */
 export const findKeySource = (key: Node): StringArgument | null =>
@@ -21,7 +21,7 @@ export function findListParameter(key: Node): StringArgument | null {
 }
 
 /** The first parameter that an expression reads, through constants and the items of loops. */
-const findFirstParameter = memoize((expression: Node): StringArgument | null => {
+const findFirstParameter = recursive((expression: Node): StringArgument | null => {
   for (const name of variableNamesIn(expression)) {
     const source = listOfItem(name) ?? resolve(name);
     const isEarlier = source !== name && fileOf(source) === fileOf(name) && source.range[1] <= name.range[0];

@@ -1,11 +1,11 @@
 /** How code consumes the reply of a call, and what its branches imply about that reply. */
+import { recursive } from '../recursive.ts';
 import { calleeName, functionOf, isCallOf, parentOf, unwrap, wrapped } from '../syntax/ast.ts';
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { replyNode } from '../redis/commands.ts';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../support/types.ts';
 import { isEmptyValue, targetOf } from '../resolution/definitions.ts';
 import { chainedCall, resultsOf } from '../syntax/functions.ts';
-import { memoize } from '../memoize.ts';
 import { callersOf } from '../resolution/references.ts';
 import { findFile, nodesIn, textOf } from '../sources.ts';
 import { bindingOf, readsOf } from '../syntax/variables.ts';
@@ -80,7 +80,7 @@ export function testsOf(call: CallExpression): Test[] {
 }
 
 /** True for a helper such as `isRunningElsewhere`, which acquires the lock and returns true if it could not. */
-export const reportsRefusal: (fn: FunctionNode) => boolean = memoize<FunctionNode, boolean>((fn) => {
+export const reportsRefusal: (fn: FunctionNode) => boolean = recursive<FunctionNode, boolean>((fn) => {
   const [acquire, another] = (findFile(fn)?.facts().commands ?? []).filter(
     ({ call, options }) => options.nx && functionOf(call) === fn,
   );

@@ -26,7 +26,7 @@ import {
 import { isLogCall } from '../effects/logging.ts';
 import { PROJECT, WITHOUT_CALLERS } from '../reach.ts';
 import { referencesTo } from '../resolution/references.ts';
-import { isEverydayName } from '../searches.ts';
+import { isEverydayName } from '../everyday-names.ts';
 import type { CallStack } from '../strings/evaluate.ts';
 import { fileOf, nodesByName, projectOf, SearchTooLarge, spanOf } from '../sources.ts';
 import { bindingOf, isAppendedTo, readsOf } from '../syntax/variables.ts';

@@ -1,10 +1,10 @@
 /** The Redis commands of a file as they are written, including those on no analysed path. */
+import { tracked } from 'lockproof-engine/caches';
 import { commandSpec } from 'lockproof-engine/commands';
 import { untracked } from 'lockproof-engine/reads';
 import { defineScan, registerScan } from 'lockproof-engine/scans';
 import { calledName } from 'lockproof-engine/syntax';
 import { groupBy } from '../../support/groups.ts';
-import { once } from '../../support/once.ts';
 import type { CallExpression, Node, Program, SourceCode } from '../../support/types.ts';
 import { calledOn, calleeName } from '../syntax/ast.ts';
 import { commandName, commandReader, type RedisCommand } from './commands.ts';
@@ -26,7 +26,7 @@ export interface FileFacts extends Commands {
 
 const scanCommands = registerScan('commands', (program: Program) => readCommands(fileOf(program)));
 
-const listCalls = once(({ calls }: SourceFile) => calls.filter((call) => call.type === 'CallExpression'));
+const listCalls = tracked(({ calls }: SourceFile) => calls.filter((call) => call.type === 'CallExpression'));
 
 /** Returns a function that gives the facts, and records their use. */
 export function collectFileFacts(file: SourceFile): () => FileFacts {

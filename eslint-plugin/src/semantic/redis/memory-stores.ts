@@ -3,8 +3,8 @@ import { isFunction } from 'lockproof-engine/syntax';
 import type { Node } from '../../support/types.ts';
 import { resultOfBuiltIn } from '../effects/built-ins.ts';
 import { isLogCall } from '../effects/logging.ts';
-import { memoize } from '../memoize.ts';
 import { IMPLEMENTERS, RECEIVERS, type Reach } from '../reach.ts';
+import { recursive } from '../recursive.ts';
 import { select, valuesOf, type Definition } from '../resolution/definitions.ts';
 import { nodesIn } from '../sources.ts';
 import { calledOn, calleeName } from '../syntax/ast.ts';
@@ -28,7 +28,7 @@ const changeOnlyMemory = (methods: readonly Definition[]): boolean =>
 /** A method that touches nothing is `none`. It may be a placeholder that other code replaces. */
 type Access = 'memory' | 'none' | 'other';
 
-const accessOf: (fn: Node) => Access = memoize<Node, Access>((fn) => {
+const accessOf: (fn: Node) => Access = recursive<Node, Access>((fn) => {
   if (!isFunction(fn)) return 'other';
   const accesses = nodesIn(fn.body).flatMap(listAccesses);
   return (['other', 'memory'] as const).find((access) => accesses.includes(access)) ?? 'none';

@@ -7,6 +7,7 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { recursive } from '../recursive.ts';
 import { calleeName, propertyValuesOf, stringValue, unwrap } from '../syntax/ast.ts';
 import { qualifiedNameOf } from '../effects/built-ins.ts';
 import { commandName, type RedisCommand } from './commands.ts';
@@ -18,7 +19,6 @@ import { conditionsAround, isEquality, splitCondition } from '../flow/reply-uses
 import { commandAt, fileOf, nodesIn, textOf } from '../sources.ts';
 import { targetsOf } from '../resolution/targets.ts';
 import { resolve } from '../resolution/values.ts';
-import { memoize } from '../memoize.ts';
 
 interface TokenBranch {
   readonly input: Input;
@@ -72,7 +72,7 @@ export function findAbsentInput(condition: Node, isTrue: boolean): Input | null 
 }
 
 /** The read of the input that a value is whenever a caller passes that input. */
-export const findPreferredRead: (value: Node) => Node | null = memoize<Node, Node | null>((value) => {
+export const findPreferredRead: (value: Node) => Node | null = recursive<Node, Node | null>((value) => {
   const node = resolve(value);
   if (inputOf(node)) return node;
   if (node.type === 'LogicalExpression') return node.operator === '&&' ? null : findPreferredRead(node.left);

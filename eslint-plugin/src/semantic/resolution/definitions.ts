@@ -1,5 +1,7 @@
 /** Flow-insensitive points-to analysis across files: what may an expression evaluate to? Declared types stand in for injected values. */
+import { tracked } from 'lockproof-engine/caches';
 import { distinct, groupBy } from '../../support/groups.ts';
+import { recursive } from '../recursive.ts';
 import {
   calledOn,
   calleeName,
@@ -11,7 +13,6 @@ import {
   unwrap,
 } from '../syntax/ast.ts';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { lazy } from '../../support/once.ts';
 import type {
   CallExpression,
   ClassNode,
@@ -34,7 +35,6 @@ import { callersOf } from './references.ts';
 import { findTypeArgumentOf } from '../types/generic-members.ts';
 import { contextualParametersOf, declaredResultsOf } from '../types/signatures.ts';
 import { findFile, nodesIn } from '../sources.ts';
-import { memoizeByReach } from '../memoize.ts';
 import { bindingOf, writesOf } from '../syntax/variables.ts';
 import { PROJECT, type Reach } from '../reach.ts';
 
@@ -67,9 +67,10 @@ export const isEmptyValue = (node: Node | null): boolean =>
     ? node.value === null || node.value === false || node.value === ''
     : node?.type === 'Identifier' && node.name === 'undefined';
 
-export const definitionsOf = memoizeByReach(
-  (node: Node, reach): readonly Definition[] => withoutRepeats(evaluateCast(node, reach)),
+export const definitionsOf = recursive(
+  (node: Node, reach: Reach = PROJECT): readonly Definition[] => withoutRepeats(evaluateCast(node, reach)),
   [],
+  (reach = PROJECT) => reach,
 );
 
 /** Tells apart the definitions of one node. */
@@ -212,7 +213,7 @@ function evaluateCall(call: CallExpression, reach: Reach): readonly Definition[]
   if (first && calleeName(call) === 'require' && stringValue(first) !== null)
     return requireModule(first, reach);
   if (first && calleeName(call) === 'freeze') return definitionsOf(first, reach);
-  const declared = lazy(() => evaluateOpaqueResult(call, reach));
+  const declared = tracked(() => evaluateOpaqueResult(call, reach));
   const unknown: Definition = { kind: 'unknown', node: call };
   return valuesOf(call.callee, reach).flatMap((callee): readonly Definition[] => {
     if (callee.kind === 'value' && isFunction(callee.node))

@@ -9,6 +9,7 @@ import { defineScan } from 'lockproof-engine/scans';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { escapeRegExp } from '../../support/regexp.ts';
 import type { Node, TSESTree } from '../../support/types.ts';
+import { recursive } from '../recursive.ts';
 import { calleeName, isClass, propertyValue, stringValue, unwrap } from '../syntax/ast.ts';
 import {
   evaluateResult,
@@ -19,7 +20,6 @@ import {
   type Definition,
 } from './definitions.ts';
 import { chainedCall } from '../syntax/functions.ts';
-import { memoizeByReach } from '../memoize.ts';
 import { IMPORTS, type Reach } from '../reach.ts';
 import { nodesIn, searchPrograms } from '../sources.ts';
 import { matching } from '../../workspace/text-facts.ts';
@@ -47,16 +47,20 @@ export function injectedTokenOf(declared: Node): Node | null {
 }
 
 /** The values that the project registers for a token, which is a class or an expression. */
-export const providedFor = memoizeByReach((token: Node, reach): readonly Definition[] => {
-  const identities = identitiesOf(token);
-  const provided = listSpellings(token)
-    .flatMap((word) => searchPrograms(token, word, matching(mayProvide(word))))
-    .flatMap((program) => registrationsIn(program))
-    .flatMap(readProviders)
-    .filter((provider) => identitiesOf(provider.token).some((one) => identities.includes(one)))
-    .flatMap((provider) => evaluateProvider(provider, reach));
-  return withoutRepeats(provided);
-}, []);
+export const providedFor = recursive(
+  (token: Node, reach: Reach): readonly Definition[] => {
+    const identities = identitiesOf(token);
+    const provided = listSpellings(token)
+      .flatMap((word) => searchPrograms(token, word, matching(mayProvide(word))))
+      .flatMap((program) => registrationsIn(program))
+      .flatMap(readProviders)
+      .filter((provider) => identitiesOf(provider.token).some((one) => identities.includes(one)))
+      .flatMap((provider) => evaluateProvider(provider, reach));
+    return withoutRepeats(provided);
+  },
+  [],
+  (reach) => reach,
+);
 
 /** Equal strings are one token. Any other token is the class or the expression that makes it. */
 const identitiesOf = (token: Node): (Node | string)[] =>

@@ -1,6 +1,8 @@
 /** Resolves members of modules (ESM and CommonJS), classes, object literals and types. */
+import { tracked } from 'lockproof-engine/caches';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
+import { recursive } from '../recursive.ts';
 import { classOf, isClass, membersOf, objectProperty, stringValue } from '../syntax/ast.ts';
 import type { ClassNode, Node, Program, TSESTree } from '../../support/types.ts';
 import { listSignatures, soleImplementationOf, type Contract } from '../types/contracts.ts';
@@ -17,9 +19,7 @@ import {
 import { patternOf } from '../syntax/functions.ts';
 import { fileOf, nodesIn, openProgram, projectOf, sourceOf } from '../sources.ts';
 import { closureOf, getOrInsert, groupBy } from '../../support/groups.ts';
-import { once } from '../../support/once.ts';
 import { FILE, type Reach } from '../reach.ts';
-import { memoizeByQuestion, memoizeByReach } from '../memoize.ts';
 
 const PACKAGE_NAME = /^(?:@[\w-]+\/)?\w/;
 
@@ -62,7 +62,7 @@ const assignmentsIn = defineScan('assignments', (program: Node) =>
 const assignedTo = (target: string, program: Node, reach: Reach): Definition[] =>
   (assignmentsIn(program).get(target) ?? []).flatMap(({ right }) => definitionsOf(right, reach));
 
-export const isEsModule = once(({ body }: Program) => body.some(({ type }) => type.startsWith('Export')));
+export const isEsModule = tracked(({ body }: Program) => body.some(({ type }) => type.startsWith('Export')));
 
 const assignedExports = (program: Program, suffix: string, reach: Reach): Definition[] =>
   isEsModule(program)
@@ -70,16 +70,23 @@ const assignedExports = (program: Program, suffix: string, reach: Reach): Defini
     : [`module.exports${suffix}`, `exports${suffix}`].flatMap((target) => assignedTo(target, program, reach));
 
 /** Base classes, `export *` and spreads may lead to one object on many paths, and in cycles. */
-const recallMember = memoizeByQuestion<readonly Definition[]>([]);
+const memberQueryFor = tracked((reach: Reach) =>
+  recursive(
+    (_node: Node, object: Definition, name: string) => findMember(object, name, reach),
+    [],
+    ({ kind }, name) => `${kind} ${name}`,
+  ),
+);
 
 export function memberOf(object: Definition, name: string, reach: Reach): readonly Definition[] {
-  const find = (): readonly Definition[] => {
-    const found = lookUp(object, name, reach);
-    return found.length > 0 ? found : (findAttachedExport(object, name, reach) ?? UNKNOWN);
-  };
   return object.kind === 'package' || object.kind === 'unknown'
-    ? find()
-    : recallMember(object.node, reach, `${object.kind} ${name}`, find);
+    ? findMember(object, name, reach)
+    : memberQueryFor(reach)(object.node, object, name);
+}
+
+function findMember(object: Definition, name: string, reach: Reach): readonly Definition[] {
+  const found = lookUp(object, name, reach);
+  return found.length > 0 ? found : (findAttachedExport(object, name, reach) ?? UNKNOWN);
 }
 
 /** The `stop` of `module.exports = start; module.exports.stop = stop`, which becomes a member of `start`. */
@@ -219,22 +226,27 @@ function inheritedMember(
  * Equal lists are one object, so that a search reads them once. In `class Book extends loadModel()`, a result of the type
  * `typeof Model` may be any subclass. So each of those classes has all of them as its possible bases.
  */
-const listBases = memoizeByReach((superClass: Node, reach): readonly Definition[] => {
-  const bases = definitionsOf(superClass, reach);
-  const known = getOrInsert(
-    baseListsOf(projectOf(superClass).generation()),
-    bases[0]?.node ?? null,
-    () => [],
-  );
-  const equal = known.find(
-    (list) => list.length === bases.length && list.every((one, index) => isSameDefinition(one, bases[index])),
-  );
-  if (!equal) known.push(bases);
-  return equal ?? bases;
-}, []);
+const listBases = recursive(
+  (superClass: Node, reach: Reach): readonly Definition[] => {
+    const bases = definitionsOf(superClass, reach);
+    const known = getOrInsert(
+      baseListsOf(projectOf(superClass).generation()),
+      bases[0]?.node ?? null,
+      () => [],
+    );
+    const equal = known.find(
+      (list) =>
+        list.length === bases.length && list.every((one, index) => isSameDefinition(one, bases[index])),
+    );
+    if (!equal) known.push(bases);
+    return equal ?? bases;
+  },
+  [],
+  (reach) => reach,
+);
 
 /** By the first class of each list. */
-const baseListsOf = once(() => new Map<Node | null, (readonly Definition[])[]>());
+const baseListsOf = tracked<object, Map<Node | null, (readonly Definition[])[]>>(() => new Map());
 
 /** A default import stands for its module. */
 function memberPath(object: string | null, name: string): string | null {

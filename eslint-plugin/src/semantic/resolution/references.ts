@@ -4,6 +4,8 @@ import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
 import { defineScan } from 'lockproof-engine/scans';
 import { groupBy } from '../../support/groups.ts';
 import { escapeRegExp } from '../../support/regexp.ts';
+import { stored } from '../../workspace/stored.ts';
+import { recursive } from '../recursive.ts';
 import { classOf, isCallOf, isClass, parentOf, wrapped } from '../syntax/ast.ts';
 import { resolve } from './values.ts';
 import type { ClassNode, FunctionNode, Node, Span } from '../../support/types.ts';
@@ -26,12 +28,11 @@ import {
   sourceOf,
   spanOf,
   type SourceFile,
+  type Sources,
 } from '../sources.ts';
-import { defineSearch } from '../searches.ts';
 import type { TextFilter } from '../../workspace/source-index.ts';
 import { isScript } from '../../workspace/languages.ts';
 import { dottedNameOf } from './members.ts';
-import { memoize, memoizeByReach } from '../memoize.ts';
 import { bindingOf, readsOf } from '../syntax/variables.ts';
 import { IMPORTS, PROJECT, type Reach } from '../reach.ts';
 import { matching } from '../../workspace/text-facts.ts';
@@ -181,9 +182,15 @@ function listNamingFiles(
 }
 
 /** For a name as common as `run`, a quick search reads only files that also name its module, its class or a lock. */
-const searchQuickly = defineSearch(
+const searchQuickly = stored(
   'files that may refer',
-  (project, home: string, name: string, owner: string, scope: 'code' | 'with tests'): readonly string[] => {
+  (
+    project: Sources,
+    home: string,
+    name: string,
+    owner: string,
+    scope: 'code' | 'with tests',
+  ): readonly string[] => {
     const reach = { searches: true, tests: scope === 'with tests' };
     const paths = listNamingFiles({ path: home, project }, name, reach);
     if (paths.length <= MAX_FILES_PER_NAME) return paths;
@@ -227,7 +234,7 @@ const handsOutThis = defineScan('hands out this', (owner: ClassNode) =>
 );
 
 /** True for a class or object that is only instantiated, named and accessed by member, so that no other file can get it. */
-const isConfined = memoize((node: Node): boolean => {
+const isConfined = recursive((node: Node): boolean => {
   const parent = parentOf(node);
   if (!parent) return false;
   if (parent.type === 'MemberExpression' || parent.type === 'TSTypeReference') return true;
@@ -265,14 +272,18 @@ export interface Callers {
   readonly isExported: boolean;
 }
 
-export const callersOf = memoizeByReach((fn: FunctionNode, reach): Callers => findCallers(fn, reach), {
-  calls: [],
-  passedOn: [],
-  possible: [],
-  unreadable: null,
-  escape: null,
-  isExported: false,
-});
+export const callersOf = recursive(
+  (fn: FunctionNode, reach: Reach = PROJECT): Callers => findCallers(fn, reach),
+  {
+    calls: [],
+    passedOn: [],
+    possible: [],
+    unreadable: null,
+    escape: null,
+    isExported: false,
+  },
+  (reach = PROJECT) => reach,
+);
 
 /** A signature may change only after an exhaustive search. */
 export function findCallers(fn: FunctionNode, reach: Reach, { isExhaustive = false } = {}): Callers {

@@ -7,6 +7,7 @@ import { defineScan } from 'lockproof-engine/scans';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { escapeRegExp } from '../../support/regexp.ts';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
+import { recursive } from '../recursive.ts';
 import { calledOn, calleeName, isCallOf, isClass, isOfThis, stringValue, unwrap } from '../syntax/ast.ts';
 import { qualifiedNameOf } from '../effects/built-ins.ts';
 import {
@@ -20,7 +21,6 @@ import {
 } from '../types/contracts.ts';
 import { functionsAmong, select, targetOf, valuesOf, type Definition } from './definitions.ts';
 import { invocationOf } from '../syntax/functions.ts';
-import { memoize } from '../memoize.ts';
 import { DISPATCH, PROJECT } from '../reach.ts';
 import { nodesIn, searchPrograms } from '../sources.ts';
 import { matching } from '../../workspace/text-facts.ts';
@@ -31,7 +31,7 @@ export interface Targets {
   readonly gap: Node | null;
 }
 
-export const targetsOf: (call: CallExpression) => Targets = memoize<CallExpression, Targets>(
+export const targetsOf: (call: CallExpression) => Targets = recursive<CallExpression, Targets>(
   (call) => {
     const [receiver, name] = [calledOn(call), calleeName(call)];
     const values =

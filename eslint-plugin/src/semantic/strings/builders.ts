@@ -10,14 +10,15 @@ import {
 } from 'lockproof-engine/syntax';
 import { isKeyBuilderName } from 'lockproof-engine/vocabulary';
 import { escapeRegExp } from '../../support/regexp.ts';
+import { stored } from '../../workspace/stored.ts';
 import { matching } from '../../workspace/text-facts.ts';
 import type { CallExpression, Node } from '../../support/types.ts';
 import { calledOn, calleeName, rootOf, stringValue, unwrap } from '../syntax/ast.ts';
 import { isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.ts';
 import { asParameter, resultsOf } from '../syntax/functions.ts';
 import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.ts';
-import { defineSearch, isEverydayName } from '../searches.ts';
-import { nodesIn, openProgram, projectOf } from '../sources.ts';
+import { isEverydayName } from '../everyday-names.ts';
+import { nodesIn, openProgram, projectOf, type Sources } from '../sources.ts';
 import { qualifiedNameOf } from '../effects/built-ins.ts';
 import { isEquality, widenTest } from '../flow/reply-uses.ts';
 
@@ -49,7 +50,7 @@ export function findSoleBuilder(call: CallExpression): FunctionNode | null {
   return byFile.flatMap(([first]) => first ?? []).find((fn) => coversAll(templateOf(fn))) ?? null;
 }
 
-const findDefiners = defineSearch('definers of function', (project, name: string) => {
+const findDefiners = stored('definers of function', (project: Sources, name: string) => {
   const definition = String.raw`(?<![\w$])${escapeRegExp(name)}\s*(?:\([^()]*\)\s*[:{]|[:=]\s*(?:async|function|\(|\w+\s*=>))`;
   return project
     .codeContaining(name, matching(new RegExp(definition)))

@@ -8,7 +8,7 @@ import { contains, functionName } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { isPublished } from '../../workspace/manifests.ts';
 import type { FunctionNode, Node } from '../../support/types.ts';
-import { memoize } from '../memoize.ts';
+import { recursive } from '../recursive.ts';
 import { functionsAround } from '../syntax/ast.ts';
 import {
   asParameter,
@@ -162,7 +162,7 @@ function listPassedArguments(key: Node): PassedKey[] {
  * True if the callers of a key's function pass it several keys, and no acquire beside the command or a caller gets one of them.
  * @param key the key of a command, or an argument that is forwarded to one
  */
-export const servesData: (key: Node) => boolean = memoize((key: Node) => {
+export const servesData: (key: Node) => boolean = recursive((key: Node) => {
   const forwarded = findForwardedCommand(key);
   const sent = forwarded?.command.keys[0] ?? key;
   const whole = trySearch(() => listPassedKeys(sent, forwarded ? [forwarded.call] : [])) ?? [];

@@ -1,6 +1,6 @@
 /** `// lockproof: lock` and `// lockproof: not-a-lock`, with which the user classifies an acquire. */
+import { tracked } from 'lockproof-engine/caches';
 import { isFunction } from 'lockproof-engine/syntax';
-import { once } from '../../support/once.ts';
 import type { Node, Range } from '../../support/types.ts';
 import { languageOfFile, LANGUAGES } from '../../workspace/languages.ts';
 import type { ParsedFile } from '../../frontends/parse/index.ts';
@@ -21,7 +21,7 @@ export const annotationFor = (path: string, annotation: Annotation): string =>
   `${LANGUAGES[languageOfFile(path) ?? 'javascript'].comment} lockproof: ${annotation}`;
 
 /** A comment applies to the code on its own line or, if it stands alone, to the next line of code. */
-const annotationsByLine = once(({ sourceCode, lines }: ParsedFile) => {
+const annotationsByLine = tracked(({ sourceCode, lines }: ParsedFile) => {
   const { text, comments: all } = directivesIn(sourceCode);
   const annotations = new Map<number, AnnotationComment>();
   const comments = text.includes('lockproof:') ? all : [];

@@ -1,11 +1,11 @@
 /** Parameters, returns and error handlers of functions. */
+import { tracked } from 'lockproof-engine/caches';
+import { recursive } from '../recursive.ts';
 import { calledOn, calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.ts';
 import { ancestorsOf, contains, isFinallyBlock, isFunction, listResults } from 'lockproof-engine/syntax';
 import { replyNode } from '../redis/commands.ts';
-import { once } from '../../support/once.ts';
 import type { CallExpression, FunctionNode, NewExpression, Node, Variable } from '../../support/types.ts';
 import { targetOf, valuesOf } from '../resolution/definitions.ts';
-import { memoize } from '../memoize.ts';
 import { commandsIn } from '../sources.ts';
 import { bindingOf, isReassigned, readsOf, readsOfName, variableNamesIn, writesOf } from './variables.ts';
 
@@ -52,7 +52,7 @@ export function declaredParameterOf(expression: Node): Parameter | null {
 }
 
 /** In source order, which the order of a node's properties is not under every parser. */
-export const resultsOf: (fn: FunctionNode) => readonly Node[] = once((fn: FunctionNode) =>
+export const resultsOf: (fn: FunctionNode) => readonly Node[] = tracked((fn: FunctionNode) =>
   listResults(fn).sort((a, b) => a.range[0] - b.range[0]),
 );
 
@@ -106,7 +106,7 @@ function awaitsCallback(call: CallExpression, callback: FunctionNode): boolean {
   );
 }
 
-const runsInPlace: (fn: FunctionNode) => boolean = memoize<FunctionNode, boolean>((fn) => {
+const runsInPlace: (fn: FunctionNode) => boolean = recursive<FunctionNode, boolean>((fn) => {
   const { parent } = fn;
   if (parent.type === 'CallExpression')
     return parent.callee === fn || RUNS_CALLBACK.test(calleeName(parent) ?? '') || awaitsCallback(parent, fn);

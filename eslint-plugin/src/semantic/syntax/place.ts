@@ -1,5 +1,5 @@
 /** The names of the functions, class and object that enclose a command. */
-import { once } from '../../support/once.ts';
+import { tracked } from 'lockproof-engine/caches';
 import type { FunctionNode, Node } from '../../support/types.ts';
 import { classOf, functionsAround } from './ast.ts';
 import { ancestorsInFunction, functionName, inferredName, propertyName } from 'lockproof-engine/syntax';
@@ -11,7 +11,7 @@ export interface Place {
   words: string;
 }
 
-export const placeOf: (node: Node) => Place = once((node: Node) => {
+export const placeOf: (node: Node) => Place = tracked((node: Node) => {
   const functions = functionsAround(node);
   const names = functions.flatMap((fn) => calledAs(fn) ?? []);
   const holders = [classOf(node)?.id?.name ?? [], holderName(functions.at(-1) ?? node) ?? []].flat();

@@ -1,6 +1,6 @@
 /** Variables, with their reads and writes. */
+import { tracked } from 'lockproof-engine/caches';
 import { propertyName } from 'lockproof-engine/syntax';
-import { once } from '../../support/once.ts';
 import type { Node, TSESTree, Variable } from '../../support/types.ts';
 import { unwrap } from './ast.ts';
 import { findFile, nodesIn } from '../sources.ts';
@@ -17,7 +17,7 @@ export function variableNamed(place: Node, name: string): Variable | null {
 export const bindingOf = (node: Node): Variable | null =>
   node.type === 'Identifier' ? variableNamed(node, node.name) : null;
 
-const listReads = once((variable: Variable) =>
+const listReads = tracked((variable: Variable) =>
   variable.references.filter((reference) => reference.isRead()).map(({ identifier }) => identifier),
 );
 
@@ -28,7 +28,7 @@ export function readsOfName(name: Node | null | undefined): Node[] {
   return variable ? readsOf(variable) : [];
 }
 
-export const writesOf = once(listWrites);
+export const writesOf = tracked(listWrites);
 
 export const isReassigned = (variable: Variable): boolean => writesOf(variable).some(({ init }) => !init);
 

@@ -2,13 +2,13 @@
 import { ancestorsOf, childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { closureOf } from '../../support/groups.ts';
 import { escapeRegExp } from '../../support/regexp.ts';
+import { recursive } from '../recursive.ts';
 import { classOf, functionOf, isClass, membersOf, wrapped } from '../syntax/ast.ts';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../../support/types.ts';
 import { instantiate, select, valuesOf } from '../resolution/definitions.ts';
 import { FILE, PROJECT } from '../reach.ts';
 import { moduleNameOf } from '../resolution/references.ts';
 import { fileOf, nodesByName, nodesOfType, searchPrograms, sourceOf } from '../sources.ts';
-import { memoize } from '../memoize.ts';
 import { matching } from '../../workspace/text-facts.ts';
 import { isPromiseType } from './type-annotations.ts';
 
@@ -59,7 +59,7 @@ export function nameOfType(type: Node): string | null {
 }
 
 /** The classes and interfaces that name the type as a direct supertype. */
-const listHeirs: (type: Node) => Node[] = memoize<Node, Node[]>((type) => {
+const listHeirs: (type: Node) => Node[] = recursive<Node, Node[]>((type) => {
   // A mixin, as in `extends Prefixed(Cache)`, passes its argument on as the base.
   const listBases = (heir: Node): Node[] =>
     listHeritage(heir).flatMap((above): Node | Node[] =>

@@ -1,6 +1,7 @@
 /** The values that a declared type stands for. Points-to analysis falls back on them where it cannot see a value being made. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../../support/types.ts';
+import { recursive } from '../recursive.ts';
 import { isClass } from '../syntax/ast.ts';
 import { subtypesOf } from './contracts.ts';
 import {
@@ -15,7 +16,6 @@ import {
   type Definition,
 } from '../resolution/definitions.ts';
 import { injectedTokenOf, providedFor } from '../resolution/injection.ts';
-import { memoizeByReach } from '../memoize.ts';
 import type { Reach } from '../reach.ts';
 
 /** Replaces what is unknown about a value by its declared type. */
@@ -91,32 +91,36 @@ export function withSubtypes(values: readonly Definition[]): readonly Definition
   return [...values, ...heirs];
 }
 
-const evaluateTypeNode = memoizeByReach((type: Node, reach): readonly Definition[] => {
-  switch (type.type) {
-    case 'TSUnionType':
-    case 'TSIntersectionType':
-      return withoutRepeats(type.types.flatMap((one) => evaluateType(one, reach)));
-    case 'TSTypeLiteral':
-      return [{ kind: 'shape', node: type }];
-    case 'TSTypeQuery':
-      return definitionsOf(type.exprName, reach).flatMap((one) =>
-        one.node && isFunction(one.node) ? evaluateResult(one.node, reach) : one,
-      );
-    case 'TSImportType':
-      return instantiate(definitionsOf(type, reach), reach);
-    case 'TSIndexedAccessType':
-      return type.indexType.type === 'TSLiteralType'
-        ? select(evaluateType(type.objectType, reach), propertyName(type.indexType.literal), reach)
-        : [];
-    case 'TSTypeReference': {
-      const name = propertyName(type.typeName) ?? '';
-      if (name === 'InstanceType')
-        return instantiate(evaluateType(type.typeArguments?.params[0], reach), reach);
-      return TRANSPARENT_TYPES.test(name) || (reach.approximates && NARROWING_TYPES.test(name))
-        ? evaluateType(type.typeArguments?.params[0], reach)
-        : instantiate(definitionsOf(type.typeName, reach), reach);
+const evaluateTypeNode = recursive(
+  (type: Node, reach: Reach): readonly Definition[] => {
+    switch (type.type) {
+      case 'TSUnionType':
+      case 'TSIntersectionType':
+        return withoutRepeats(type.types.flatMap((one) => evaluateType(one, reach)));
+      case 'TSTypeLiteral':
+        return [{ kind: 'shape', node: type }];
+      case 'TSTypeQuery':
+        return definitionsOf(type.exprName, reach).flatMap((one) =>
+          one.node && isFunction(one.node) ? evaluateResult(one.node, reach) : one,
+        );
+      case 'TSImportType':
+        return instantiate(definitionsOf(type, reach), reach);
+      case 'TSIndexedAccessType':
+        return type.indexType.type === 'TSLiteralType'
+          ? select(evaluateType(type.objectType, reach), propertyName(type.indexType.literal), reach)
+          : [];
+      case 'TSTypeReference': {
+        const name = propertyName(type.typeName) ?? '';
+        if (name === 'InstanceType')
+          return instantiate(evaluateType(type.typeArguments?.params[0], reach), reach);
+        return TRANSPARENT_TYPES.test(name) || (reach.approximates && NARROWING_TYPES.test(name))
+          ? evaluateType(type.typeArguments?.params[0], reach)
+          : instantiate(definitionsOf(type.typeName, reach), reach);
+      }
+      default:
+        return [];
     }
-    default:
-      return [];
-  }
-}, []);
+  },
+  [],
+  (reach) => reach,
+);

@@ -1,4 +1,5 @@
 /** Infers the types that an expression may have, from its annotations or else from the expressions that define it. */
+import { recursive } from '../recursive.ts';
 import { annotationOf } from './type-annotations.ts';
 import { calledOn, calleeName } from '../syntax/ast.ts';
 import { propertyName } from 'lockproof-engine/syntax';
@@ -7,7 +8,6 @@ import type { CallExpression, Node, TSESTree } from '../../support/types.ts';
 import { qualifiedNameOf, resultOfBuiltIn } from '../effects/built-ins.ts';
 import { definitionsOf, isEmptyValue, targetOf, valuesOf } from '../resolution/definitions.ts';
 import { patternOf, resultsOf } from '../syntax/functions.ts';
-import { memoize } from '../memoize.ts';
 import { bindingOf, writesOf } from '../syntax/variables.ts';
 import { isTypeScript } from '../sources.ts';
 
@@ -18,7 +18,7 @@ type Types = readonly ValueType[];
 
 const UNKNOWN: Types = ['unknown'];
 
-const typesOf: (node: Node) => Types = memoize<Node, Types>((node) => [...new Set(infer(node))], UNKNOWN);
+const typesOf: (node: Node) => Types = recursive<Node, Types>((node) => [...new Set(infer(node))], UNKNOWN);
 
 /** True if the expression is shown to have none but these types. */
 export const hasType = (node: Node, ...allowed: Types): boolean =>
@@ -151,7 +151,7 @@ function declaredTypes(type: Node | null | undefined): Types {
   return type ? typesOfAnnotation(type) : UNKNOWN;
 }
 
-const typesOfAnnotation = memoize<Node, Types>((type) => {
+const typesOfAnnotation = recursive<Node, Types>((type) => {
   switch (type.type) {
     case 'TSStringKeyword':
     case 'TSTemplateLiteralType':
@@ -204,7 +204,7 @@ export function acceptsNull(read: Node): boolean {
 }
 
 /** True if the type includes every string, unlike `'locked' | 'free'`. */
-export const includesString: (type: Node) => boolean = memoize<Node, boolean>((type) => {
+export const includesString: (type: Node) => boolean = recursive<Node, boolean>((type) => {
   if (type.type === 'TSUnionType') return type.types.some((part) => includesString(part));
   if (type.type !== 'TSTypeReference') return /^TS(?:String|Any|Unknown)Keyword$/.test(type.type);
   if (NAMED_TYPES[propertyName(type.typeName) ?? '']?.includes('string')) return true;

@@ -1,8 +1,8 @@
 /** Whether a client's declared type lists only some commands, so that the runtime's parameter type would reject it. */
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../support/types.ts';
-import { memoize } from '../memoize.ts';
 import { DECLARED } from '../reach.ts';
+import { recursive } from '../recursive.ts';
 import { targetOf, valuesOf, type Definition } from '../resolution/definitions.ts';
 import { soleValueOf } from '../resolution/values.ts';
 import { isTypeScript } from '../sources.ts';
@@ -16,7 +16,7 @@ export const hasOwnShape = (expression: Node): boolean =>
   isTypeScript(expression) && listDeclaredTypes(expression).some((type) => isOwnShape(type));
 
 /** Follows a constant, a call and a field to their annotations, also into other files. */
-const listDeclaredTypes: (expression: Node) => readonly Node[] = memoize((expression: Node) => {
+const listDeclaredTypes: (expression: Node) => readonly Node[] = recursive((expression: Node) => {
   const node = unwrap(expression);
   const own = expression.type === 'TSAsExpression' ? expression.typeAnnotation : annotationOf(node);
   if (own) return [own];
@@ -37,7 +37,7 @@ const listFieldTypes = (owners: readonly Definition[], field: Node): Node[] =>
     .filter((member) => propertyName(member) === propertyName(field))
     .flatMap(({ typeAnnotation }) => typeAnnotation?.typeAnnotation ?? []);
 
-const isOwnShape: (type: Node) => boolean = memoize((type: Node) => {
+const isOwnShape: (type: Node) => boolean = recursive((type: Node) => {
   switch (type.type) {
     case 'TSMappedType':
     case 'TSTypeLiteral':

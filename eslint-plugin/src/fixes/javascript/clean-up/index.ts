@@ -4,12 +4,12 @@
  *     const owner = hostname();
  *     await redis.set(key, owner, …);        await redis.set(key, token, …);
  */
+import { tracked } from 'lockproof-engine/caches';
 import { childrenOf, propertyName } from 'lockproof-engine/syntax';
 import type { OpenFile } from '../../../project/interfaces.ts';
 import { functionOf, isClass } from '../../../semantic/syntax/ast.ts';
 import { asParameter } from '../../../semantic/syntax/functions.ts';
 import { nodesIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
-import { lazy } from '../../../support/once.ts';
 import type { Node, Range } from '../../../support/types.ts';
 import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
 import { prepend, replaceRange } from '../text/edits.ts';
@@ -28,7 +28,7 @@ export function cleanUp(file: OpenFile, edits: readonly TaggedEdit[]): CleanedUp
   const [dead, unread] = [new Set<Node>(), new Set<Node>()];
   const dropped = new Set(edits.flatMap(({ range }) => listNodesWithin(file.facts().sourceCode.ast, range)));
   const isDead = (node: Node): boolean => dropped.has(node);
-  const newReads = lazy(() => findNewReads(file, edits));
+  const newReads = tracked(() => findNewReads(file, edits));
   for (const read of dropped) {
     const binding = findBinding(read);
     if (!binding?.reads.includes(read) || !binding.reads.every(isDead) || isDead(binding.declared)) continue;

@@ -12,7 +12,7 @@ import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
 import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.ts';
 import { logCallAround } from '../../../semantic/flow/trace.ts';
-import { memoize } from '../../../semantic/memoize.ts';
+import { recursive } from '../../../semantic/recursive.ts';
 import { isEmptyValue, targetOf, type Definition } from '../../../semantic/resolution/definitions.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
 import { hasNodeOfType, nodesOfType } from '../../../semantic/sources.ts';
@@ -60,7 +60,7 @@ function tellsNoCommand(name: Node): boolean {
 }
 
 /** True for what a trap returns if that is the client's member, bound or in a function that only calls it. */
-const isMemberAsItIs: (result: Node) => boolean = memoize((result: Node) => {
+const isMemberAsItIs: (result: Node) => boolean = recursive((result: Node) => {
   const node = resolve(result);
   if (node.type === 'ConditionalExpression')
     return isMemberAsItIs(node.consequent) && isMemberAsItIs(node.alternate);
@@ -71,7 +71,7 @@ const isMemberAsItIs: (result: Node) => boolean = memoize((result: Node) => {
 }, false);
 
 /** True for a call of the member that gets the function's `...args` and nothing else, also once a connection is ready. */
-const isCallOfMember: (reply: Node, fn: FunctionNode) => boolean = memoize(
+const isCallOfMember: (reply: Node, fn: FunctionNode) => boolean = recursive(
   (reply: Node, fn: FunctionNode) => {
     const call = resolve(reply);
     if (call.type === 'AwaitExpression') return isCallOfMember(call.argument, fn);

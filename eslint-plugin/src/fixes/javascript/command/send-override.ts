@@ -7,7 +7,7 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { logCallAround } from '../../../semantic/flow/trace.ts';
-import { memoize } from '../../../semantic/memoize.ts';
+import { recursive } from '../../../semantic/recursive.ts';
 import { targetOf } from '../../../semantic/resolution/definitions.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
 import { nodesByName, searchPrograms } from '../../../semantic/sources.ts';
@@ -45,7 +45,7 @@ function sendsOwnCommand(result: Node): boolean {
 }
 
 /** True if a parameter is only looked at, also by the project's functions that get it. */
-const isOnlyRead: (parameter: Node) => boolean = memoize(
+const isOnlyRead: (parameter: Node) => boolean = recursive(
   (parameter: Node) => parameter.type === 'Identifier' && readsOfName(parameter).every(changesNothing),
   false,
 );

@@ -1,6 +1,6 @@
 /** Writes a new import or require in the style of the existing ones. */
+import { tracked } from 'lockproof-engine/caches';
 import { childrenOf } from 'lockproof-engine/syntax';
-import { once } from '../../../support/once.ts';
 import type { Node, SourceCode } from '../../../support/types.ts';
 import type { Edit } from '../../result.ts';
 import { placeFor } from './place.ts';
@@ -32,7 +32,7 @@ export function newDeclaration(
 }
 
 /** Quotes and semicolon as the file's first import or require has them, else its first directive, else most of its code. */
-export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon: boolean } => {
+export const styleOf = tracked((sourceCode: SourceCode): { quote: string; semicolon: boolean } => {
   const program = sourceCode.ast;
   const model = program.body.find((statement) => specifierOf(statement)) ?? program.body.find(isDirective);
   const nodes: Node[] = [model ?? program];

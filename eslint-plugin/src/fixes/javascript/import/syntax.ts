@@ -1,7 +1,7 @@
 /** Detects a file's module syntax. */
 import { isAbsolute } from 'node:path';
+import { tracked } from 'lockproof-engine/caches';
 import { functionAround, nodesOfType, propertyName } from 'lockproof-engine/syntax';
-import { once } from '../../../support/once.ts';
 import type { Node, SourceCode, TSESTree } from '../../../support/types.ts';
 import { moduleTypeOf } from '../../../workspace/packages.ts';
 
@@ -25,7 +25,7 @@ export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax | nul
 const awaitsAtTopLevel = ({ ast }: SourceCode): boolean =>
   nodesOfType(ast, 'AwaitExpression').some((node) => !functionAround(node));
 
-const writtenSyntax = once((sourceCode: SourceCode): Syntax | null => {
+const writtenSyntax = tracked((sourceCode: SourceCode): Syntax | null => {
   const { body } = sourceCode.ast;
   if (body.some(isEsModuleSyntax)) return 'import';
   if (body.some((statement) => statement.type === 'TSExportAssignment' || importEqualsSource(statement)))

@@ -1,11 +1,11 @@
 /** Line endings, indentation and other properties of a file's text. */
-import { once } from '../../../support/once.ts';
+import { tracked } from 'lockproof-engine/caches';
 import type { SourceCode } from '../../../support/types.ts';
 import type { Edit } from '../../result.ts';
 
 export const insert = (at: number, text: string): Edit => ({ range: [at, at], text });
 
-export const newlineOf = once((sourceCode: SourceCode): string =>
+export const newlineOf = tracked((sourceCode: SourceCode): string =>
   sourceCode.text.includes('\r\n') ? '\r\n' : '\n',
 );
 

@@ -1,11 +1,11 @@
 /** Work that waits without a limit for a lock that it holds goes on once the TTL has passed. With a renewing lease it never would. */
+import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf, functionName, isJump, isLoop } from 'lockproof-engine/syntax';
 import { findConsumer, listFunctions } from '../../../locks/work/calls.ts';
 import { listOutlines, type WorkSection } from '../../../locks/work/index.ts';
 import { calleeName, functionOf, unwrap } from '../../../semantic/syntax/ast.ts';
 import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.ts';
 import { nodesIn, nodesOfType } from '../../../semantic/sources.ts';
-import { once } from '../../../support/once.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
 
 /** How many helpers may lie between the work and the acquire. */
@@ -26,7 +26,7 @@ export function findNestedWait({ key, work }: WorkSection): Node | undefined {
   return calls.find((call) => call.type === 'CallExpression' && leadsToWait(call, false, 0));
 }
 
-const listAwaitedCalls = once((fn: FunctionNode): CallExpression[] =>
+const listAwaitedCalls = tracked((fn: FunctionNode): CallExpression[] =>
   nodesOfType(fn, 'CallExpression').filter((call) => findConsumer(call)),
 );
 

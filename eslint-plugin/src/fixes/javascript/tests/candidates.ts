@@ -1,10 +1,10 @@
 /** Selects the tests that are worth parsing for a change: a large project has thousands, and few of them have a double. */
-import { defineSearch } from '../../../semantic/searches.ts';
 import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.ts';
 import { escapeRegExp } from '../../../support/regexp.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { foldersAbove } from '../../../workspace/files.ts';
 import type { TextFilter } from '../../../workspace/source-index.ts';
+import { stored } from '../../../workspace/stored.ts';
 import { defineFact, defineFacts, matching } from '../../../workspace/text-facts.ts';
 import type { Caveat } from '../../plan/draft.ts';
 import { findGeneratedDouble, mocksCrypto } from '../../../project/description/tests/doubles.ts';
@@ -72,13 +72,13 @@ interface Selection extends Record<keyof Wanted, readonly string[]> {
   readonly generating: readonly string[];
 }
 
-const listHelpersWithUnnamedDoubles = defineSearch('helpers with unnamed doubles', (project) => {
+const listHelpersWithUnnamedDoubles = stored('helpers with unnamed doubles', (project: Sources) => {
   const { entries, withUnnamedDoubles } = indexTests(project);
   return entries.size === 0 ? [] : withUnnamedDoubles.filter((path) => !entries.has(path));
 });
 
 /** Stops at the first test beyond the limit. */
-const selectSuites = defineSearch('suites', (project, selection: string): readonly string[] => {
+const selectSuites = stored('suites', (project: Sources, selection: string): readonly string[] => {
   const { values, stubbed, asserted, generating, targets } = JSON.parse(selection) as Selection;
   const tests = indexTests(project);
   if (tests.entries.size === 0) return [];

@@ -2,12 +2,12 @@
  * Finds the project's tests that a fix would break. A test counts only if it may run the changed code, and has a double or an
  * assertion that notices the change. Where the test can be updated, its caveat carries the edits.
  */
+import { tracked } from 'lockproof-engine/caches';
 import { calleeName } from '../../../semantic/syntax/ast.ts';
 import { isDropped } from '../../../semantic/flow/reply-uses.ts';
 import { openProgram, projectOf, textOf, type SourceFile } from '../../../semantic/sources.ts';
 import { statementOf } from '../../../semantic/syntax/statements.ts';
 import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
-import { once } from '../../../support/once.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { defineFact } from '../../../workspace/text-facts.ts';
 import { addCaveats, caveatAt, isDraft, type Candidate, type Caveat } from '../../plan/draft.ts';
@@ -56,7 +56,7 @@ export function findTestDoubts(change: LockChange): Caveat[] {
       (callers.length === 0 || callers.some((caller) => mayRun(suite, caller, beside))) &&
       mayRun(suite, call, beside);
     return [
-      ...scripts.flatMap((use) => listScriptDoubts(suite, use, scripts, once(runs))),
+      ...scripts.flatMap((use) => listScriptDoubts(suite, use, scripts, tracked(runs))),
       ...scripts.flatMap((use) => listUnusedMockDoubts(use, scripts).filter(() => runs(use.call))),
       ...acquires.flatMap((use) => listValueDoubts(suite, use, runs)),
       ...moved.flatMap((call) => listArgumentDoubts(suite, call)),

@@ -1,7 +1,7 @@
 /** How a file is laid out: by its formatter's settings where it has them, else by its own code. */
+import { tracked } from 'lockproof-engine/caches';
 import { isFunction } from 'lockproof-engine/syntax';
 import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.ts';
-import { once } from '../../../support/once.ts';
 import type { Node } from '../../../support/types.ts';
 import { DEFAULT_WIDTH, readConfiguredWidth, readTrailingComma, requiresBraces } from './project-style.ts';
 
@@ -22,7 +22,7 @@ export const layoutOf = (node: Node): Layout => describeLayout(sourceOf(node).as
 /** Formatters count a tab as two columns by default. */
 export const columnsOf = (line: string): number => line.replaceAll('\t', '  ').length;
 
-const describeLayout = once((program: Node): Layout => {
+const describeLayout = tracked((program: Node): Layout => {
   const { text, lines } = sourceOf(program);
   const nodes = nodesIn(program);
   const branches = nodes.filter((node) => node.type === 'IfStatement');

@@ -1,4 +1,5 @@
 /** Writes a warning through the logger that the file or the class already uses, in the form of one of its calls. */
+import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import {
   calledOn,
@@ -28,7 +29,6 @@ import {
 import { mayHaveType } from '../../../semantic/types/infer.ts';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.ts';
 import { groupBy } from '../../../support/groups.ts';
-import { once } from '../../../support/once.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { installedMajor } from '../../../workspace/packages.ts';
 import { isPrivate, membersNamed } from '../../../project/description/private-members.ts';
@@ -118,7 +118,7 @@ function findLogFunction(at: Node): string | null {
   return model ? textOf(model.callee) : null;
 }
 
-const listLogFunctionCalls = once((program: Node) => {
+const listLogFunctionCalls = tracked((program: Node) => {
   const calls = nodesOfType(program, 'CallExpression');
   return [/^(?:logWarn(?:ing)?|warn)$/, /^logError$/].flatMap((name) =>
     calls.filter(({ callee }) => callee.type === 'Identifier' && name.test(callee.name)),
@@ -144,13 +144,13 @@ function findUnusedLogger(at: Node): string | null {
   return name && isInScope(name, at) && isPlain(name) ? 'logger.warn' : null;
 }
 
-const listLogCalls = once((program: Node) => {
+const listLogCalls = tracked((program: Node) => {
   const calls = nodesOfType(program, 'CallExpression');
   return LEVELS.flatMap((level) => calls.filter((call) => calleeName(call) === level && isLogger(call)));
 });
 
 /** By logger: the same text, read from the same variable or `this`. */
-const groupLogCalls = once((program: Node) => [
+const groupLogCalls = tracked((program: Node) => [
   ...groupBy(listLogCalls(program), (call) => {
     const root = rootOf(call.callee);
     const home = root.type === 'ThisExpression' ? holderOfThis(root) : bindingOf(root)?.identifiers[0];
@@ -209,7 +209,7 @@ function isInScope(logger: Node | null, at: Node): boolean {
 }
 
 /** False for a logger or client that the file tests for, or sets only later or on some paths. */
-export const isAlwaysSet: (logger: Node) => boolean = once((logger: Node) => {
+export const isAlwaysSet: (logger: Node) => boolean = tracked((logger: Node) => {
   const variable = bindingOf(logger);
   const owner = isOfThis(logger) ? classOf(logger) : null;
   const writes = owner ? storedIn(owner, propertyName(logger) ?? '') : [];

@@ -1,4 +1,5 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
+import { tracked } from 'lockproof-engine/caches';
 import { contains, declaratorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { RUNTIME } from '../../../workspace/manifests.ts';
 import { isInInstanceMethod } from '../../../project/description/sites/own-object.ts';
@@ -8,7 +9,6 @@ import { listScriptConstants, shapeOfScript } from '../../../semantic/redis/scri
 import { fileOf, nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.ts';
 import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
 import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.ts';
-import { once } from '../../../support/once.ts';
 import type { Node } from '../../../support/types.ts';
 import { mayImportRuntime } from '../../manifest.ts';
 import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
@@ -31,7 +31,7 @@ interface Import {
   readonly names: Set<string>;
 }
 
-const namesUsedIn = once((scope: Node) => new Set(variableNamesIn(scope).map(propertyName)));
+const namesUsedIn = tracked((scope: Node) => new Set(variableNamesIn(scope).map(propertyName)));
 
 /** A name with the edits that declare it. */
 export interface Declaration {
@@ -159,7 +159,7 @@ function qualifiesCrypto(at: Node): boolean {
   return !!name && name.range[0] < at.range[0] && qualifiedNameOf(name) === 'crypto';
 }
 
-const callsRandomUuid = once((program: Node) =>
+const callsRandomUuid = tracked((program: Node) =>
   nodesOfType(program, 'MemberExpression').some(
     (node) => propertyName(node) === 'randomUUID' && propertyName(node.object) === 'crypto',
   ),

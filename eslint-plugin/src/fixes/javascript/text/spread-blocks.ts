@@ -6,9 +6,9 @@
  *                                              return take(key, token);
  *                                            }
  */
+import { tracked } from 'lockproof-engine/caches';
 import { contains } from 'lockproof-engine/syntax';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.ts';
-import { once } from '../../../support/once.ts';
 import type { Node, Range, TSESTree } from '../../../support/types.ts';
 import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
 import { indent, lines, replaceRange } from './edits.ts';
@@ -35,7 +35,7 @@ export function spreadBlocks(program: Node, edits: readonly TaggedEdit[]): Tagge
   return [...indented, ...tag('support', breaks)];
 }
 
-const listOneLineBlocks = once((program: Node) =>
+const listOneLineBlocks = tracked((program: Node) =>
   nodesOfType(program, 'BlockStatement').filter(({ loc }) => loc.start.line === loc.end.line),
 );
 

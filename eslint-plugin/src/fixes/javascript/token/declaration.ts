@@ -1,4 +1,5 @@
 /** Declares the token ahead of a request's sites, unless the acquire already stores a unique local constant. */
+import { tracked } from 'lockproof-engine/caches';
 import { contains, isFunction } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { listPathIn } from '../ordering/work.ts';
@@ -14,7 +15,6 @@ import { nodesByName, nodesIn, sourceOf, spanOf, textOf } from '../../../semanti
 import { firstCommonStatement } from '../../../semantic/syntax/statements.ts';
 import { implementationsOf } from '../../../semantic/resolution/targets.ts';
 import { asConstant, bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.ts';
-import { once } from '../../../support/once.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { decline, Obstacle, tag } from '../../plan/draft.ts';
 import { existingRef } from '../command/token-ref.ts';
@@ -30,7 +30,7 @@ export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 export const tokenNamesAt = (place: Node): [string, string] =>
   namesOtherTokens(sourceOf(place).ast) ? ['lockToken', 'token'] : TOKEN_NAMES;
 
-const namesOtherTokens = once((program: Node) =>
+const namesOtherTokens = tracked((program: Node) =>
   [...nodesByName(program).keys()].some(
     (name) => !!name && /^\w*(?:\wtoken|token\w\w)\w*$/i.test(name) && !hasLockWord(name),
   ),

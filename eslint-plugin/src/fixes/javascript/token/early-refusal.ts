@@ -1,4 +1,5 @@
 /** The refusals that a lock's own code already shows. They spare the search of the project, which is most of a fix's cost. */
+import { tracked } from 'lockproof-engine/caches';
 import type { FileLock, TracedCommand } from '../../../locks/index.ts';
 import {
   findEvidentUses,
@@ -13,7 +14,6 @@ import type { OpenFile } from '../../../project/interfaces.ts';
 import { functionOf } from '../../../semantic/syntax/ast.ts';
 import { commandAt, fileOf, findFile, spanOf } from '../../../semantic/sources.ts';
 import { implementationsOf } from '../../../semantic/resolution/targets.ts';
-import { lazy } from '../../../support/once.ts';
 import type { Node } from '../../../support/types.ts';
 import { catchObstacle, decline, Obstacle } from '../../plan/draft.ts';
 import { channelOf } from '../command/channel.ts';
@@ -24,7 +24,7 @@ export function findRefusal(file: OpenFile, lock: FileLock, reported: Node): Obs
   const key = ['refusal', reported.range, lock.acquire?.call.range, file.locks().locks.indexOf(lock)].join(
     ' ',
   );
-  const refuse = lazy(() =>
+  const refuse = tracked(() =>
     catchObstacle(() => refuseEarly(file, lock, reported) ?? refuseByUses(file, lock, reported)),
   );
   const refusal = file.recall(key, () => {

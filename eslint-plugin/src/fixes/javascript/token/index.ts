@@ -16,8 +16,8 @@ import {
 import { readsOnlyFields, scriptTextOf } from '../../../project/description/uses/roles.ts';
 import type { OpenFile } from '../../../project/interfaces.ts';
 import { recordOf } from '../../../project/key-search/index.ts';
+import { recursive } from '../../../semantic/recursive.ts';
 import type { RedisCommand } from '../../../semantic/redis/commands.ts';
-import { memoize } from '../../../semantic/memoize.ts';
 import { PROJECT, WITH_TESTS } from '../../../semantic/reach.ts';
 import { fileOf, spanOf } from '../../../semantic/sources.ts';
 import type { Node } from '../../../support/types.ts';
@@ -86,7 +86,7 @@ export function* fixEachRequest(reported: FixRequest): Generator<Candidate> {
 }
 
 /** The acquire and each release of a request have a finding, and share one draft. */
-const draftOnce = memoize((_acquire: Node, draft: () => Draft): Candidate => catchObstacle(draft), null);
+const draftOnce = recursive((_acquire: Node, draft: () => Draft): Candidate => catchObstacle(draft), null);
 
 function publishSelection({ sites, value, listOtherUses }: SelectedLock): void {
   publishStage('describe', () => ({

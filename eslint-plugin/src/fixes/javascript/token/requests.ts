@@ -1,5 +1,6 @@
 /** Selects one request of a shared helper at a time, for a lock whose requests cannot all move. */
 import { compareKeys, isTokenDefect, listFaultyCommands, type Sighting } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { describeFromUses } from '../../../project/description/lock.ts';
 import { listOtherUsesOfKey } from '../../../project/description/other-uses.ts';
@@ -14,7 +15,6 @@ import { leavesLockHeld } from '../../../project/description/sites/requests.ts';
 import { findTokenBranch } from '../../../semantic/redis/optional-token.ts';
 import { PROJECT } from '../../../semantic/reach.ts';
 import { findFile, spanOf } from '../../../semantic/sources.ts';
-import { lazy, once } from '../../../support/once.ts';
 import type { Node, Span } from '../../../support/types.ts';
 import { catchObstacle, Obstacle, type MovedRequest } from '../../plan/draft.ts';
 import type { FixRequest } from '../../request.ts';
@@ -41,7 +41,7 @@ export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock
     if ((caller && !makesCall(run, caller)) || isOfOtherLock(run, reported)) continue;
     if ([...listed.values()].some((earlier) => repeatsRequest(run, earlier))) continue;
     const known = selectionsOf(file.project.generation());
-    const select = getOrInsert(known, run.sighting, () => lazy(() => selectRequest(run)));
+    const select = getOrInsert(known, run.sighting, () => tracked(() => selectRequest(run)));
     const lock = catchObstacle(select);
     if (lock instanceof Obstacle) yield lock;
     else if (lock?.request?.sites.some(isBehindCall) && !listed.has(lock.reported)) {
@@ -53,7 +53,7 @@ export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock
 }
 
 /** The findings of a helper and of its callers all ask for the same requests. They are kept until any file changes. */
-const selectionsOf = once(() => new WeakMap<Sighting, () => SelectedLock | null>());
+const selectionsOf = tracked<object, WeakMap<Sighting, () => SelectedLock | null>>(() => new WeakMap());
 
 /** One call, such as `startWorkers()`, may lead to several locks. Only those that share the finding's key or command are its requests. */
 function isOfOtherLock({ sighting }: RacingRun, { finding }: FixRequest): boolean {
@@ -92,7 +92,7 @@ function selectRequest(run: RacingRun): SelectedLock | null {
     leader: null,
     isUnique: !listSightings(run).some(({ defect }) => isTokenDefect(defect)),
     reports: [],
-    listOtherUses: lazy(() => listOtherUsesOfKey(run, acquire, route)),
+    listOtherUses: tracked(() => listOtherUsesOfKey(run, acquire, route)),
   };
 }
 

@@ -1,4 +1,5 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
+import { tracked } from 'lockproof-engine/caches';
 import { isForcedName, withoutWordsOf } from 'lockproof-engine/vocabulary';
 import { followsFromKey } from '../../../project/description/uses/key-operands.ts';
 import type { LockDescription } from '../../../project/description/lock.ts';
@@ -32,7 +33,6 @@ import { placeOf } from '../../../semantic/syntax/place.ts';
 import { conditionsAround, outcomeAt } from '../../../semantic/flow/reply-uses.ts';
 import { nodesIn } from '../../../semantic/sources.ts';
 import { closureOf } from '../../../support/groups.ts';
-import { lazy } from '../../../support/once.ts';
 import type { Node } from '../../../support/types.ts';
 import { hasTextValue } from '../command/stored-value.ts';
 import { readsClockOrChance } from '../../../semantic/strings/generated.ts';
@@ -69,7 +69,7 @@ export function selectLock(lock: KeyUses & LockDescription, reported: Node): Sel
   const reports = others.filter(
     (use) => use.role === 'readValue' && onlyShowsValue(use) && followsRefusal(use),
   );
-  const listOtherUses = lazy(() => [
+  const listOtherUses = tracked(() => [
     ...others.filter((use) => !reports.includes(use)).map((use) => describeOutsideFix(use, all, sites)),
     ...uses.flatMap((use) => (use.command.options.get ? asUse('readValue', use) : [])),
     ...findReaders(),

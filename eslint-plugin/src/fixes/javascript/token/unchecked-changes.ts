@@ -1,12 +1,12 @@
 /** After a safe fix, the race is gone or a finding remains. A blind command that no checker has seen would leave neither. */
 import { isSameKey } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import type { FileLock, Locks, TracedCommand } from '../../../locks/index.ts';
 import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.ts';
 import { patternOfKey } from '../../../project/records/uses.ts';
 import { recordOf } from '../../../project/key-search/index.ts';
 import type { OpenFile } from '../../../project/interfaces.ts';
 import { spanOf } from '../../../semantic/sources.ts';
-import { once } from '../../../support/once.ts';
 import { overlaps } from '../../../support/spans.ts';
 import type { Node } from '../../../support/types.ts';
 import { addCaveats, caveatAt, unlessDeclined, type Draft } from '../../plan/draft.ts';
@@ -27,7 +27,7 @@ const isRewritten = (use: JavaScriptUse, { edits }: Draft, home: string): boolea
   edits.some(({ path = home, range }) => overlaps({ path, range }, use));
 
 /** The calls that an analysis has reported, has taken for forced ones, or has run as part of a lock. */
-const judgedCalls = once(
+const judgedCalls = tracked(
   ({ analysis, locks }: Locks): ReadonlySet<Node> =>
     new Set([
       ...[...analysis.findings, ...analysis.bases.filter(({ name }) => name === 'forcedChange')].map(

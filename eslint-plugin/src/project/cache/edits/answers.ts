@@ -1,4 +1,5 @@
 /** Runs the scans that results have asked on the old and the new tree of a file, and compares the answers. */
+import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { collect, type Read } from 'lockproof-engine/reads';
 import { findScan } from 'lockproof-engine/scans';
@@ -9,7 +10,6 @@ import { attempt } from '../../../workspace/errors.ts';
 import { flatten, pathOfInput } from '../../../workspace/inputs.ts';
 import type { Version } from './align.ts';
 import type { Shift } from './shift.ts';
-import { once } from '../../../support/once.ts';
 import { getOrInsert } from '../../../support/groups.ts';
 
 interface Scanned {
@@ -18,7 +18,7 @@ interface Scanned {
 }
 
 /** The new version of one keystroke is the old one of the next. */
-const scansOf = once<Version, Map<string, Scanned | null>>(() => new Map());
+const scansOf = tracked<Version, Map<string, Scanned | null>>(() => new Map());
 
 const idOf = ({ scan, root, argument }: Lookup): string => JSON.stringify([scan, root, argument]);
 

@@ -1,8 +1,8 @@
 /** Whether an expression always yields the client that it seems to. */
 import { FAILOVER_FACTORIES } from 'lockproof-engine/clients';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
-import { memoize } from '../../../semantic/memoize.ts';
 import { PROJECT } from '../../../semantic/reach.ts';
+import { recursive } from '../../../semantic/recursive.ts';
 import { libraryOf } from '../../../semantic/redis/clients.ts';
 import { batchOf } from '../../../semantic/redis/commands.ts';
 import { valuesOf } from '../../../semantic/resolution/definitions.ts';
@@ -24,7 +24,7 @@ import type { Node } from '../../../support/types.ts';
 import { matching } from '../../../workspace/text-facts.ts';
 
 /** True if a pipeline or a transaction may take the client's place, as in `unlock(redis.multi(), key)` and `(batch ?? redis).del(key)`. */
-export const mayBeBatch: (client: Node) => boolean = memoize(
+export const mayBeBatch: (client: Node) => boolean = recursive(
   (client: Node) => listSources(resolve(client)).some((source) => batchOf(source) ?? mayBeBatch(source)),
   false,
 );

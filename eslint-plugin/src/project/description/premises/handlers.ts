@@ -5,14 +5,21 @@ import { listEffects } from '../../../semantic/effects/index.ts';
 import { isLogCall } from '../../../semantic/effects/logging.ts';
 import { isCondition, isEquality, isPresenceAt, outcomeAt } from '../../../semantic/flow/reply-uses.ts';
 import { targetOf } from '../../../semantic/resolution/definitions.ts';
-import { defineSearch } from '../../../semantic/searches.ts';
-import { hasNodeOfType, nodesOfType, openProgram, projectOf, textOf } from '../../../semantic/sources.ts';
+import {
+  hasNodeOfType,
+  nodesOfType,
+  openProgram,
+  projectOf,
+  textOf,
+  type Sources,
+} from '../../../semantic/sources.ts';
 import { functionOf, isCallOf, stringValue, wrapped } from '../../../semantic/syntax/ast.ts';
 import { asParameter, parametersOf, patternOf } from '../../../semantic/syntax/functions.ts';
 import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.ts';
 import { closureOf } from '../../../support/groups.ts';
 import type { Node } from '../../../support/types.ts';
 import { isScript } from '../../../workspace/languages.ts';
+import { stored } from '../../../workspace/stored.ts';
 import { matching } from '../../../workspace/text-facts.ts';
 import { isAcquire, withCallers, type Site } from '../sites/index.ts';
 import type { Objection } from './objection.ts';
@@ -98,7 +105,7 @@ const isOfConnection = (node: Node): boolean =>
   isCallOf(node, ['on', 'once']) ||
   (node.type === 'Property' && CLIENT_CALLBACK.test(propertyName(node) ?? ''));
 
-const listFilesNamingError = defineSearch('names an error of a client', (project) => [
+const listFilesNamingError = stored('names an error of a client', (project: Sources) => [
   ...new Set(
     CLIENT_ERRORS.flatMap((name) => project.codeContaining(name, matching(NAMES_CLIENT_ERROR))).filter(
       (path) => isScript(path) && !project.isTest(path),
@@ -133,7 +140,7 @@ const HAS_OPEN_HANDLER = new RegExp(
   `(?<!catch )[(,]\\s*(?:${ERROR_WORDS.join('|')})(?::|(?:,[^()]*)?\\)\\s*(?:[:{]|=>))|\\bnext\\(|\\.reason\\b`,
 );
 
-const listFilesWithOpenHandler = defineSearch('reads a field of an error', (project) =>
+const listFilesWithOpenHandler = stored('reads a field of an error', (project: Sources) =>
   [
     ...new Set(
       [...ERROR_WORDS, 'next'].flatMap((word) => project.codeContaining(word, matching(READS_OTHER_FIELD))),

@@ -2,8 +2,8 @@
 import { ancestorsOf, isLoop } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.ts';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
-import { memoize } from '../../../semantic/memoize.ts';
 import { PROJECT } from '../../../semantic/reach.ts';
+import { recursive } from '../../../semantic/recursive.ts';
 import { valuesOf } from '../../../semantic/resolution/definitions.ts';
 import { callersOf } from '../../../semantic/resolution/references.ts';
 import { soleValueOf } from '../../../semantic/resolution/values.ts';
@@ -39,7 +39,7 @@ export const listDoubtfulTtls = (file: OpenFile, edits: readonly Span[]): Object
     .flatMap((at) => (isPositive(at) ? [] : { at }));
 
 /** False for a TTL that may be missing, such as one from a request. EXPIRE refuses that, but `null * 1000` deletes the key. */
-export const isShownTtl: (ttl: Node) => boolean = memoize((ttl: Node) => {
+export const isShownTtl: (ttl: Node) => boolean = recursive((ttl: Node) => {
   if (hasType(ttl, 'number') || isPositive(ttl)) return true;
   const input = inputOf(ttl);
   if (!input) return false;

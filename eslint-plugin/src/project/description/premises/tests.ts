@@ -5,14 +5,21 @@ import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { IMPORTS } from '../../../semantic/reach.ts';
 import { libraryOf } from '../../../semantic/redis/clients.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
-import { defineSearch } from '../../../semantic/searches.ts';
-import { fileOf, limitSearch, projectOf, textOf, type SourceFile } from '../../../semantic/sources.ts';
+import {
+  fileOf,
+  limitSearch,
+  projectOf,
+  textOf,
+  type SourceFile,
+  type Sources,
+} from '../../../semantic/sources.ts';
 import { evaluateKey, keyPatternOf } from '../../../semantic/strings/evaluate.ts';
 import { calledOn, calleeName, isCallOf, stringValue, unwrap } from '../../../semantic/syntax/ast.ts';
 import { parametersOf } from '../../../semantic/syntax/functions.ts';
 import { addTo, closureOf } from '../../../support/groups.ts';
 import type { CallExpression, Node, Span } from '../../../support/types.ts';
 import { jsonAt } from '../../../workspace/json.ts';
+import { stored } from '../../../workspace/stored.ts';
 import { defineFact } from '../../../workspace/text-facts.ts';
 import { pointAt } from '../../key-search/mentions.ts';
 import { keyAt } from '../sites/same-key.ts';
@@ -71,7 +78,7 @@ const READS_STORE = defineFact(
 );
 
 /** The tests that import a file, directly or not, and have a word in their own code or in a helper. */
-const listEntries = defineSearch('entries with word', (project, target: string, word: string) => {
+const listEntries = stored('entries with word', (project: Sources, target: string, word: string) => {
   const tests = indexTests(project);
   if (tests.entries.size === 0) return [];
   const found = word ? project.filesContaining(word) : project.filesContaining('', READS_STORE);

@@ -1,5 +1,6 @@
 /** The calls of a function on the route, and the other functions and declarations that those calls depend on. */
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { recursive } from '../../../semantic/recursive.ts';
 import { calledOn, stringValue, unwrap } from '../../../semantic/syntax/ast.ts';
 import {
   listSignatures,
@@ -20,7 +21,6 @@ import { PROJECT, type Reach } from '../../../semantic/reach.ts';
 import { callersOf, findCallers, moduleNameOf } from '../../../semantic/resolution/references.ts';
 import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../semantic/sources.ts';
 import { mayName, targetsOf } from '../../../semantic/resolution/targets.ts';
-import { memoize } from '../../../semantic/memoize.ts';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.ts';
 import { isConcatenation } from '../../../semantic/flow/trace.ts';
 import { hasType } from '../../../semantic/types/infer.ts';
@@ -46,7 +46,7 @@ interface Family {
 
 const NO_FAMILY: Family = { types: [], signatures: [], overridden: [] };
 
-export const familyOf: (fn: FunctionNode) => Family = memoize<FunctionNode, Family>((fn) => {
+export const familyOf: (fn: FunctionNode) => Family = recursive<FunctionNode, Family>((fn) => {
   const [owner, name] = [ownerOf(fn), functionName(fn)];
   if (!owner) return NO_FAMILY;
   const above = supertypesOf(owner);

@@ -8,6 +8,7 @@ import {
   leavesRequest,
   type Command,
 } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { contains } from 'lockproof-engine/syntax';
 import type { Locks, TracedCommand } from '../../../locks/index.ts';
 import type { OpenFile } from '../../interfaces.ts';
@@ -15,7 +16,6 @@ import { replyNode } from '../../../semantic/redis/commands.ts';
 import type { Input } from '../../../semantic/syntax/inputs.ts';
 import { fileOf } from '../../../semantic/sources.ts';
 import { groupBy } from '../../../support/groups.ts';
-import { once } from '../../../support/once.ts';
 import type { FunctionNode, Node } from '../../../support/types.ts';
 import type { Site } from './index.ts';
 
@@ -26,7 +26,7 @@ interface Meeting {
   readonly succeeded: boolean;
 }
 
-const indexByCall = once(({ commands }: Locks) =>
+const indexByCall = tracked(({ commands }: Locks) =>
   groupBy(
     commands.flatMap((traced) => traced.command.callStack.map((call) => ({ call, traced }))),
     ({ call }) => call,
@@ -110,12 +110,12 @@ export class RouteRecord {
   }
 
   /** Each release is compared with every acquire, and recursion makes hundreds of both. */
-  private readonly commandsOf = once((site: Site) =>
+  private readonly commandsOf = tracked((site: Site) =>
     this.commandsThrough(site.call).filter(({ command }) => isSentThrough(command, site)),
   );
 
   /** A call is traced by the analysis of its own file, or by that of a file which calls into it. */
-  private readonly commandsThrough = once((call: Node): readonly TracedCommand[] => {
+  private readonly commandsThrough = tracked((call: Node): readonly TracedCommand[] => {
     const { origin } = this;
     const { path } = fileOf(call);
     const files = path === origin.path ? [origin] : [origin, origin.open(path)];

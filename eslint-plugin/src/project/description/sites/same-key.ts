@@ -1,5 +1,6 @@
 /** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
 import { isAlikeOrUnread, isOneValue, isOneValueInHelpers } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { isLoop } from 'lockproof-engine/syntax';
 import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/syntax/ast.ts';
 import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.ts';
@@ -10,12 +11,11 @@ import { readsOfReply } from '../../../semantic/flow/reply-uses.ts';
 import { textOf } from '../../../semantic/sources.ts';
 import { evaluateString, identityOf, keyReadingOf, type Part } from '../../../semantic/strings/evaluate.ts';
 import { bindingOf } from '../../../semantic/syntax/variables.ts';
-import { once } from '../../../support/once.ts';
 import type { Node } from '../../../support/types.ts';
 import { wholeKeyOf } from '../uses/generic-wrappers.ts';
 import { chainOf, evaluateAt, storesValue, type Site } from './index.ts';
 
-export const keyAt = once((site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use)));
+export const keyAt = tracked((site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use)));
 const identify = (node: Node): string => identityOf(evaluateString(node));
 
 /** True if a site gets the very key of an acquire: as the same value, through its handle, or from the same arguments. */

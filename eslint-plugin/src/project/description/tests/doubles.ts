@@ -1,4 +1,5 @@
 /** Finds what a suite puts in the place of the object that a call is made on. */
+import { tracked } from 'lockproof-engine/caches';
 import { isClientPackage, libraryOfPackage } from 'lockproof-engine/clients';
 import { commandSpec } from 'lockproof-engine/commands';
 import {
@@ -27,7 +28,6 @@ import { invocationOf } from '../../../semantic/syntax/functions.ts';
 import { listMethods, methodsNamed } from '../../../semantic/types/contracts.ts';
 import { statementOf } from '../../../semantic/syntax/statements.ts';
 import { readsOfName } from '../../../semantic/syntax/variables.ts';
-import { once } from '../../../support/once.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { foldersAbove } from '../../../workspace/files.ts';
 import { AUTOMOCKS, callsIn, CLIENT_WORD, moduleNamedBy, type ModuleMock } from './frameworks.ts';
@@ -53,7 +53,7 @@ interface Origin {
   readonly isComplete: boolean;
 }
 
-const originOf = once((call: CallExpression): Origin => {
+const originOf = tracked((call: CallExpression): Origin => {
   const { path, project } = fileOf(call);
   const receiver = calledOn(call) ?? call.callee;
   const local = [receiver, rootOf(receiver)].flatMap((node) => valuesOf(node, FILE));

@@ -1,16 +1,16 @@
 /** How Jest, Vitest, Sinon and the runners of Node.js and Bun spell tests, mocks and assertions. */
+import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { recursive } from '../../../semantic/recursive.ts';
 import { calledOn, functionsAround, isCallOf, rootOf, unwrap } from '../../../semantic/syntax/ast.ts';
-import { memoize } from '../../../semantic/memoize.ts';
 import { fileOf, nodesOfType, projectOf } from '../../../semantic/sources.ts';
 import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
-import { once } from '../../../support/once.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 
 /** Heuristic: the name of a client, or of a module or type that provides one. */
 export const CLIENT_WORD = /redis|valkey|upstash|\bkv\b/i;
 
-export const callsIn: (root: Node) => readonly CallExpression[] = once((root: Node) =>
+export const callsIn: (root: Node) => readonly CallExpression[] = tracked((root: Node) =>
   nodesOfType(root, 'CallExpression'),
 );
 
@@ -101,7 +101,7 @@ export function moduleNamedBy({ arguments: [first] }: CallExpression): string | 
   return projectOf(first).resolve(fileOf(first).path, specifier) ?? specifier;
 }
 
-export const listModuleMocks: (program: Node) => ModuleMock[] = memoize(
+export const listModuleMocks: (program: Node) => ModuleMock[] = recursive(
   (program: Node): ModuleMock[] =>
     callsIn(program).flatMap((call) => {
       const module = isCallOf(call, MOCKS_MODULE) && calledOn(call) ? moduleNamedBy(call) : null;

@@ -1,9 +1,9 @@
 /** One test file as its runner loads it: with its helpers, setup files and mocks. */
-import { defineSearch } from '../../../semantic/searches.ts';
-import { fileOf, openProgram, projectOf } from '../../../semantic/sources.ts';
-import { lazy } from '../../../support/once.ts';
+import { tracked } from 'lockproof-engine/caches';
+import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.ts';
 import type { Node } from '../../../support/types.ts';
 import { foldersAbove } from '../../../workspace/files.ts';
+import { stored } from '../../../workspace/stored.ts';
 import { listModuleMocks, listOriginals, type ModuleMock } from './frameworks.ts';
 import {
   followImports,
@@ -59,7 +59,7 @@ export function openSuite(from: Node, entry: string): Suite {
     ),
   );
   const graph = JSON.stringify([[...own, ...named.filter((path) => !replaced.has(path))], [...replaced]]);
-  const hasUnknownImport = lazy(() => importsUnknownFile(project, entry));
+  const hasUnknownImport = tracked(() => importsUnknownFile(project, entry));
   return {
     programs,
     mocks,
@@ -69,12 +69,12 @@ export function openSuite(from: Node, entry: string): Suite {
 }
 
 /** A fix depends on this answer, and not on the other files that the suite loads. */
-const isLoaded = defineSearch('is loaded', (project, graph: string, target: string): boolean =>
+const isLoaded = stored('is loaded', (project: Sources, graph: string, target: string): boolean =>
   listLoaded(project, graph).has(target),
 );
 
 /** @param graph as JSON, the files that the runner starts from, and the modules that mocks replace */
-const listLoaded = defineSearch('loaded files', (project, graph: string): ReadonlySet<string> => {
+const listLoaded = stored('loaded files', (project: Sources, graph: string): ReadonlySet<string> => {
   const [starts, replaced] = JSON.parse(graph) as [string[], string[]];
   return followImports(project, starts, (path) => !replaced.includes(path));
 });

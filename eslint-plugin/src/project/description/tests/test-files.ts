@@ -1,7 +1,6 @@
 /** Lists a project's tests with the files that are loaded for each. Nothing is parsed, so every list may be too long. */
 import { RUNTIME } from '../../../workspace/manifests.ts';
 import { moduleNameOf } from '../../../semantic/resolution/references.ts';
-import { defineSearch } from '../../../semantic/searches.ts';
 import { fileOf, type Sources } from '../../../semantic/sources.ts';
 import { addTo, closureOf } from '../../../support/groups.ts';
 import type { Node } from '../../../support/types.ts';
@@ -10,6 +9,7 @@ import { jsonAt } from '../../../workspace/json.ts';
 import { isScript } from '../../../workspace/languages.ts';
 import { listSpecifiers } from '../../../workspace/module-facts.ts';
 import { isTestFile } from '../../../workspace/settings.ts';
+import { stored } from '../../../workspace/stored.ts';
 import { defineFact, definePathFilter } from '../../../workspace/text-facts.ts';
 import { CLIENT_WORD } from './frameworks.ts';
 
@@ -74,33 +74,33 @@ const MAY_NOTICE_UNNAMED = defineFact(
 );
 
 /** A fix depends on each answer that it gets from these searches, and not on the other tests of the project. */
-export const isTestCode = defineSearch('is test code', (project, path: string) =>
+export const isTestCode = stored('is test code', (project: Sources, path: string) =>
   indexTests(project).all.has(path),
 );
 
-export const isEntry = defineSearch('is test entry', (project, path: string) =>
+export const isEntry = stored('is test entry', (project: Sources, path: string) =>
   indexTests(project).entries.has(path),
 );
 
-export const isImportedByTests = defineSearch('is imported by tests', (project, path: string) =>
+export const isImportedByTests = stored('is imported by tests', (project: Sources, path: string) =>
   indexTests(project).importers.has(path),
 );
 
-export const hasTests = defineSearch('has tests', (project) => indexTests(project).all.size > 0);
+export const hasTests = stored('has tests', (project: Sources) => indexTests(project).all.size > 0);
 
-export const listSetups = defineSearch('setups', (project) => indexTests(project).setups);
+export const listSetups = stored('setups', (project: Sources) => indexTests(project).setups);
 
-export const listManualMocks = defineSearch('manual mocks', (project) => indexTests(project).manualMocks);
+export const listManualMocks = stored('manual mocks', (project: Sources) => indexTests(project).manualMocks);
 
 /** A helper, and the test code that imports it, directly or not. */
-export const listTestImporters = defineSearch('test importers', (project, helper: string) =>
+export const listTestImporters = stored('test importers', (project: Sources, helper: string) =>
   withImporters(indexTests(project), [helper]),
 );
 
 export const withImporters = ({ importers }: TestIndex, paths: readonly string[]): string[] =>
   closureOf(paths, (path) => importers.get(path) ?? []);
 
-export const indexTests = defineSearch('test files', (project): TestIndex => {
+export const indexTests = stored('test files', (project: Sources): TestIndex => {
   const mocking = ['vi', 'jest', 'sinon'].flatMap((word) => project.codeContaining(word, USES_FRAMEWORK));
   const named = project
     .filesContaining('', MAY_BE_TEST)

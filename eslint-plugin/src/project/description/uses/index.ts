@@ -1,4 +1,5 @@
 /** Turns the places that a key reaches into commands on the lock. */
+import { tracked } from 'lockproof-engine/caches';
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
 import { listActs, type FileLock, type LockCall, type TracedCommand } from '../../../locks/index.ts';
@@ -9,7 +10,6 @@ import { fallbackOf } from '../../../semantic/redis/optional-token.ts';
 import { commandsIn, findFile, openProgram, SearchTooLarge, spanOf } from '../../../semantic/sources.ts';
 import { isOneKey, type CallStack } from '../../../semantic/strings/evaluate.ts';
 import type { Flow } from '../../../semantic/flow/trace.ts';
-import { lazy } from '../../../support/once.ts';
 import type { CallExpression, Node, Span } from '../../../support/types.ts';
 import { traceWiderKeys, type KeyFlow } from '../../key-search/flow.ts';
 import { isOperandOfDelete } from '../../key-search/mentions.ts';
@@ -183,7 +183,7 @@ export function describeFlow(
       ].filter((read) => !isExplained(read)),
     ];
   };
-  const findReaders = lazy(() => {
+  const findReaders = tracked(() => {
     try {
       return searchReaders();
     } catch (error) {

@@ -1,6 +1,6 @@
 /** The script that a fix writes for a renewal by a plain SET. It still takes a free key, and spares that of another owner. */
+import { tracked } from 'lockproof-engine/caches';
 import { outlineScript } from 'lockproof-engine/lua';
-import { lazy } from '../../../support/once.ts';
 
 export const KEEP_SCRIPT = [
   "\tlocal owner = redis.call('get', KEYS[1])",
@@ -11,4 +11,4 @@ export const KEEP_SCRIPT = [
   '\treturn 0',
 ];
 
-export const shapeOfKeepScript = lazy(() => outlineScript(KEEP_SCRIPT.join('\n'))?.shape);
+export const shapeOfKeepScript = tracked(() => outlineScript(KEEP_SCRIPT.join('\n'))?.shape);

@@ -6,11 +6,11 @@
  *     class Primary { unlock(key, token) { … } }
  *     class Backup { unlock(key) { … } }               class Backup { unlock(key, token) { … } }
  */
+import { tracked } from 'lockproof-engine/caches';
 import { familyOf, rivalsOf } from '../../../../project/description/sites/callers.ts';
 import { chainOf, type Site } from '../../../../project/description/sites/index.ts';
 import { hasSpreadArgument, isOptional, parametersOf } from '../../../../semantic/syntax/functions.ts';
 import { bindingOf } from '../../../../semantic/syntax/variables.ts';
-import { once } from '../../../../support/once.ts';
 import type { Variable } from '../../../../support/types.ts';
 import { decline } from '../../../plan/draft.ts';
 import { takesAnyCount } from '../../../../project/description/premises/dependents.ts';
@@ -20,7 +20,7 @@ import type { Move, TokenSource } from './match.ts';
 import { takesTokenAt, type Widening } from './widening.ts';
 
 /** The position behind the helper's parameters, if its declarations and another implementation require a token there. */
-export const findIgnoredToken = once(({ helper }: Site): ExistingInput | null => {
+export const findIgnoredToken = tracked(({ helper }: Site): ExistingInput | null => {
   if (!helper || takesAnyCount(helper.fn)) return null;
   const { fn } = helper;
   const index = parametersOf(fn).length;

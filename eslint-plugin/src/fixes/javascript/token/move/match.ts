@@ -2,13 +2,13 @@
  * Decides how a token gets from the code that has it to each command. It goes down one call at a time, and enters each helper through
  * an input that the helper has, through its closure, or through a new input. A move may cover one request, or all requests of a lock.
  */
+import { tracked } from 'lockproof-engine/caches';
 import { contains } from 'lockproof-engine/syntax';
 import type { Site } from '../../../../project/description/sites/index.ts';
 import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.ts';
 import { argumentFor, type Input } from '../../../../semantic/syntax/inputs.ts';
 import { spanOf } from '../../../../semantic/sources.ts';
 import { groupBy } from '../../../../support/groups.ts';
-import { once } from '../../../../support/once.ts';
 import type { FunctionNode, Node, Span } from '../../../../support/types.ts';
 import { decline, type Caveat } from '../../../plan/draft.ts';
 import type { RefusedCaller } from '../../command/match/held.ts';
@@ -92,7 +92,7 @@ export function matchMove(
         contains(fn.body, helper.fn) &&
         helper.callers.every(isRecursive),
     );
-  const enter = once((site: Site): TokenSource => {
+  const enter = tracked((site: Site): TokenSource => {
     const { fn } = site.helper ?? decline('noRequest', site.call);
     const known = policy.findInput(site) ?? findClosure(site) ?? widenings.get(fn) ?? findRetried(site);
     if (known) return known;

@@ -1,4 +1,5 @@
 /** Finds the input in which a helper can require its token, when all its callers move at once. */
+import { tracked } from 'lockproof-engine/caches';
 import { contains, isFunction } from 'lockproof-engine/syntax';
 import { familyOf } from '../../../../project/description/sites/callers.ts';
 import { isAcquire, isPaired, storesValue, type Site } from '../../../../project/description/sites/index.ts';
@@ -19,7 +20,6 @@ import { testsPresence } from '../../../../semantic/flow/reply-uses.ts';
 import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.ts';
 import { evaluateString } from '../../../../semantic/strings/evaluate.ts';
 import { asConstant, bindingOf, readsOf, variableNamed } from '../../../../semantic/syntax/variables.ts';
-import { once } from '../../../../support/once.ts';
 import type { FunctionNode, Node } from '../../../../support/types.ts';
 import { decline } from '../../../plan/draft.ts';
 import { existingRef } from '../../command/token-ref.ts';
@@ -31,7 +31,7 @@ import type { Move, TokenSource } from './match.ts';
 import type { Widening } from './widening.ts';
 
 /** The input that carries a site's value, if it serves no other purpose and every caller can put a token there. */
-export const findTokenInput: (site: Site) => ExistingInput | null = once((site: Site) => {
+export const findTokenInput: (site: Site) => ExistingInput | null = tracked((site: Site) => {
   const input = findInput(site, findPassedInput);
   const callers = site.helper?.callers ?? [];
   // Without a caller, nothing shows that the acquire is given a token.

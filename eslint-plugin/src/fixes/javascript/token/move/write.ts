@@ -7,13 +7,13 @@
  *                                                   const token = randomUUID();
  *     if (await lock(key)) await unlock(key);       if (await lock(key, token)) await unlock(key, token);
  */
+import { tracked } from 'lockproof-engine/caches';
 import { propertyName } from 'lockproof-engine/syntax';
 import { calledOn, membersOf, stringValue } from '../../../../semantic/syntax/ast.ts';
 import { parametersOf } from '../../../../semantic/syntax/functions.ts';
 import { inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.ts';
 import { findPreferredRead } from '../../../../semantic/redis/optional-token.ts';
 import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
-import { once } from '../../../../support/once.ts';
 import type { CallExpression, Node } from '../../../../support/types.ts';
 import { tag, type DraftEdit } from '../../../plan/draft.ts';
 import { existingRef, stringRef, type TokenRef } from '../../command/token-ref.ts';
@@ -89,8 +89,8 @@ function createNamer(
   { slot }: Move,
   leavesOldValue: boolean,
 ): (source: TokenSource) => string {
-  const bind = once((binding: TokenBinding) => binding.holder?.name ?? bindResult(plan, binding));
-  return once((source: TokenSource): string => {
+  const bind = tracked((binding: TokenBinding) => binding.holder?.name ?? bindResult(plan, binding));
+  return tracked((source: TokenSource): string => {
     switch (source.kind) {
       case 'kept':
       case 'new':

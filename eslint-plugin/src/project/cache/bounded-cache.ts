@@ -1,6 +1,6 @@
-/** A cache in memory, for values that may hold syntax nodes. A value is reused until anything that it has read changes. */
+/** Keeps a model's trees and analyses, which are too large to keep all. Each is reused until anything that it has read changes. */
 import { markRead, track, type Read } from 'lockproof-engine/reads';
-import { flatten, type Inputs } from './inputs.ts';
+import { flatten, type Inputs } from '../../workspace/inputs.ts';
 
 interface Entry<T> {
   readonly value: T;
@@ -13,7 +13,7 @@ interface Entry<T> {
 /** The capacity that a request gets for its successors, as a multiple of what it has used. */
 const ROOM_PER_REQUEST = 1.5;
 
-export class Cache<T> {
+export class BoundedCache<T> {
   private readonly entries = new Map<string, Entry<T>>();
   private readonly inputs: Inputs;
   private capacity: number;
@@ -23,12 +23,7 @@ export class Cache<T> {
   private clock = 0;
   private trimmedAt = 0;
 
-  constructor(
-    inputs: Inputs,
-    capacity: number,
-    weigh: (value: T) => number = () => 1,
-    maxCapacity = capacity,
-  ) {
+  constructor(inputs: Inputs, capacity: number, weigh: (value: T) => number, maxCapacity: number) {
     this.inputs = inputs;
     this.capacity = Math.min(capacity, maxCapacity);
     this.maxCapacity = maxCapacity;
@@ -109,10 +104,4 @@ export class Cache<T> {
     this.weight -= this.entries.get(key)?.weight ?? 0;
     this.entries.delete(key);
   }
-}
-
-/** Computes a value on first use, and again after one of its inputs has changed. */
-export function lazyUntilChanged<T>(inputs: Inputs, compute: () => T): () => T {
-  const cache = new Cache<T>(inputs, 1);
-  return () => cache.get('', compute);
 }
