@@ -16,8 +16,8 @@ import { ancestorsOf, relativePath } from '../../eslint-plugin/src/cli/shared/pa
 import { NAME as PLUGIN } from '../../eslint-plugin/src/support/version.ts';
 import { findInstallRoot } from '../../eslint-plugin/src/cli/shared/project.ts';
 
-/** For a project without a linter. It runs on each Node that Lockproof supports, whereas a dependency of ESLint 10 needs 22.18. */
-const ESLINT_RANGE = '^9.0.0';
+/** For a project without a linter. */
+const ESLINT_RANGE = '^10.0.0';
 
 export interface Target {
   /** The `package.json` of the folder that the user has named. */

@@ -341,7 +341,8 @@ export async function run(work) {
 test('the agent format has the steps once, and SARIF and JSON have the summary', async () => {
   const cwd = project([], { ...NO_FIXES, 'a.js': WRONG });
   const summary = 'Repair by hand: store a new random token at each acquire';
-  const { stdout } = await check(cwd, '--format', 'agent', '--sarif', 'out.sarif');
+  const { stdout } = await check(cwd, '--format', 'agent');
+  await check(cwd, '--format', 'sarif', '--output-file', 'out.sarif');
   expect(stdout.match(new RegExp(`^a\\.js:\\d+:\\d+ .* → ${summary}`, 'gm'))).toHaveLength(2);
   expect(stdout.match(/const token = randomUUID\(\);/g)).toHaveLength(1);
   expect(readFileSync(join(cwd, 'out.sarif'), 'utf8')).toContain(`deletes B's lock here. ${summary}`);

@@ -10,7 +10,8 @@ interface Sarif {
 }
 
 async function readFirstFinding(cwd: string) {
-  await check(cwd, '--sarif', 'out.sarif', '--gitlab', 'out.json');
+  await check(cwd, '--format', 'sarif', '--output-file', 'out.sarif');
+  await check(cwd, '--format', 'gitlab', '--output-file', 'out.json');
   const read = (name: string): unknown => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
   return {
     ...(read('out.sarif') as Sarif).runs[0]?.results[0],
@@ -48,15 +49,14 @@ test("a key's hash tag is no placeholder of SARIF", async () => {
 
 test.each([
   ['json', ['--json']],
-  ['sarif', ['--sarif', 'old']],
-  ['gitlab', ['--gitlab', 'old']],
+  ['sarif', ['--format=sarif']],
+  ['gitlab', ['--format=gitlab']],
   ['agent', ['--format', 'agent']],
   ['text', []],
-])('--format %s is what %j gives, on the standard output or in a file', async (format, released) => {
+])('--format %s is what %j gives, on the standard output or in a file', async (format, flags) => {
   const cwd = project([], { 'a.js': WRONG });
   const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
-  const { stdout } = await check(cwd, ...released);
-  const expected = released.includes('old') ? read('old') : stdout;
+  const { stdout: expected } = await check(cwd, ...flags);
   expect(await check(cwd, '--format', format)).toEqual({ code: 1, stdout: expected, stderr: '' });
   const toFile = await check(cwd, '--format', format, '--output-file', 'reports/out');
   expect(read('reports/out')).toBe(expected);
@@ -71,12 +71,8 @@ test("the project's own output does not corrupt a format of JSON", async () => {
   expect(stderr).toBe('lockproof\n');
 });
 
-test('the help shows one way to write a report', async () => {
+test('the help shows --output-file, and --json as that of every command does', async () => {
   const { stdout } = await check(project([], {}), '--help');
   expect(stdout).toContain('--output-file FILE');
-  expect(stdout).not.toMatch(/--(?:json|sarif|gitlab)/);
-});
-
-test('the help of a command without formats shows --json', async () => {
-  expect((await lockproof(['explain', '--help'])).stdout).toContain('--json');
+  expect(stdout).toContain('--json');
 });

@@ -182,7 +182,7 @@ test.each([
 
 test('SARIF fits its schema, with paths from the root of the repository', async () => {
   const folder = project(LINTER, { '.git/HEAD': '', 'packages/shop/src/a b.js': WRONG });
-  await check(join(folder, 'packages/shop'), '--sarif', 'reports/out.sarif');
+  await check(join(folder, 'packages/shop'), '--format', 'sarif', '--output-file', 'reports/out.sarif');
   const sarif = JSON.parse(readFileSync(join(folder, 'packages/shop/reports/out.sarif'), 'utf8')) as {
     runs: { tool: object; results: { ruleId: string; locations: unknown[] }[] }[];
   };
@@ -210,14 +210,13 @@ test.each([
   [['--unsafe-fixes'], /--unsafe-fixes needs --fix/],
   [['--since', 'main'], /--since cannot compare with main/],
   [['--baseline', 'gone.json', '--since', 'HEAD'], /gone\.json does not exist/],
-  [['--sarif', 'a.js'], /--sarif needs the name of a report to write, and a\.js is/],
   [['--output-file', 'a.js'], /--output-file needs the name of a report to write, and a\.js is/],
   [['--update-baseline'], /names no baseline to update/],
   [['--update-baseline', '--since', 'HEAD'], /--update-baseline cannot be combined with --since/],
   [['--baseline', 'package.json', '--update-baseline'], /package\.json is not a baseline/],
   [['--baseline', 'a.js'], /a\.js is not valid JSON/],
   [
-    ['--sarif', 'package.json/out.sarif'],
+    ['--format', 'sarif', '--output-file', 'package.json/out.sarif'],
     /^lockproof: package\.json.out\.sarif could not be written \(E\w+: .*\)\n$/,
   ],
 ])('%j is refused with its cause', async (args, message) => {

@@ -196,7 +196,6 @@ test.each<[Files, string[]]>([
     ['npm install --global pnpm@11.2.0', 'pnpm install', 'pnpm exec lockproof'],
   ],
   [pnpmLock("'9.0'"), ['npm install --global pnpm@10', ...PNPM]],
-  [pnpmLock("'6.0'"), ['npm install --global pnpm@8', ...PNPM]],
   [{ 'yarn.lock': '# lockproof' }, [...COREPACK, 'yarn install --frozen-lockfile', 'yarn run lockproof']],
   [YARN_4, [...COREPACK, 'corepack install --global yarn@4', ...BERRY]],
   [{ ...YARN_4, '.yarnrc.yml': 'yarnPath: .yarn/releases/yarn.cjs' }, [...COREPACK, ...BERRY]],

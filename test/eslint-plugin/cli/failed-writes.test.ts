@@ -78,15 +78,20 @@ test('init does not edit a file whose other bytes it would lose', async () => {
 
 test('a report that cannot be written keeps the earlier one, and the findings are still printed', async () => {
   const cwd = project(LINTER, { ...JOBS, 'report.sarif': '{}\n' });
-  expect(await expectNoChange(cwd, ['check', '--sarif', 'report.sarif'], 'report.sarif')).toContain(
-    '6 wrong',
-  );
+  expect(
+    await expectNoChange(
+      cwd,
+      ['check', '--format', 'sarif', '--output-file', 'report.sarif'],
+      'report.sarif',
+    ),
+  ).toContain('6 wrong');
 });
 
 test('a report may go to a stream, or through a link to a file that does not exist yet', async () => {
   const cwd = project(LINTER, { 'a.js': WRONG });
   symlinkSync('target.sarif', join(cwd, 'link.sarif'));
-  const args = ['check', '--gitlab', '/dev/fd/3', '--sarif', 'link.sarif'];
+  await lockproof(['check', '--format', 'sarif', '--output-file', 'link.sarif'], { cwd });
+  const args = ['check', '--format', 'gitlab', '--output-file', '/dev/fd/3'];
   const { stdout } = await lockproof(args, { cwd, shell: '"$@" 3>&1 >/dev/null | cat' });
   expect(JSON.parse(stdout)).toHaveLength(2);
   expect(readlinkSync(join(cwd, 'link.sarif'))).toBe('target.sarif');
@@ -121,7 +126,9 @@ test('a closed pipe ends the run in silence, after its reports', async () => {
   const cwd = project(LINTER, { 'a.js': WRONG });
   // The pipe's only reader is closed before the command starts.
   const shell = 'mkfifo pipe; exec 3<>pipe 4>pipe 3<&-; exec "$@" >&4';
-  expect(await lockproof(['check', '--gitlab', 'out.json'], { cwd, shell })).toMatchObject({
+  expect(
+    await lockproof(['check', '--format', 'gitlab', '--output-file', 'out.json'], { cwd, shell }),
+  ).toMatchObject({
     code: 141,
     stderr: '',
   });

@@ -64,7 +64,7 @@ test('a GitLab report adds no work to a check', async () => {
   const { root } = setUpLinter(Object.fromEntries(names.map((name) => [name, WRONG.replace('dock', name)])));
   const countSteps = async (...flags: string[]): Promise<number> =>
     sumWork(await recordWork(() => check(root, ...names, ...COLD, ...flags))).steps;
-  expect(await countSteps('--gitlab', 'report.json')).toBe(await countSteps());
+  expect(await countSteps('--format', 'gitlab', '--output-file', 'report.json')).toBe(await countSteps());
 });
 
 test('the work of a check does not depend on how many fixes its process has verified', async () => {

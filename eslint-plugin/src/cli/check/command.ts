@@ -41,8 +41,8 @@ async function asksForChinese({ options, texts }: CheckContext): Promise<boolean
 }
 
 /** `--output-file src/*.js` would replace the first source file with the report. */
-function assertWritable({ options, texts }: CheckContext): void {
-  for (const { path, flag } of options.reports)
-    if (existsSync(path) && (languageOfFile(path) || statSync(path).isDirectory()))
-      throw new Problem(texts.check.reportOverInput(`--${flag}`, path));
+function assertWritable({ options: { report }, texts }: CheckContext): void {
+  if (!report || !existsSync(report.path)) return;
+  if (languageOfFile(report.path) || statSync(report.path).isDirectory())
+    throw new Problem(texts.check.reportOverInput(report.path));
 }

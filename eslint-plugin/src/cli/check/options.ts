@@ -1,7 +1,7 @@
 /** The flags of `lockproof check`. */
 import { availableParallelism } from 'node:os';
 import type { Call } from '../command.ts';
-import { Problem, type Options } from '../shared/command.ts';
+import { Problem, type COMMON, type Options } from '../shared/command.ts';
 import type { Texts } from '../texts.ts';
 import { ruleName } from './result.ts';
 
@@ -34,20 +34,15 @@ export const FLAGS = {
   'no-baseline': { type: 'boolean' },
   'prune-baseline': { type: 'boolean' },
   'update-baseline': { type: 'boolean' },
-  json: { type: 'boolean', deprecated: true },
-  sarif: { type: 'string', value: 'FILE', deprecated: true },
-  gitlab: { type: 'string', value: 'FILE', deprecated: true },
   'no-cache': { type: 'boolean' },
   threads: { type: 'string', value: 'N' },
 } as const satisfies Options;
 
-type Flags = Call<typeof FLAGS>['values'];
+type Flags = Call<typeof COMMON & typeof FLAGS>['values'];
 
 interface Report {
   readonly format: Format;
   readonly path: string;
-  /** The flag that names the path. */
-  readonly flag: keyof Flags;
 }
 
 export interface CheckOptions extends Pick<Flags, 'baseline' | 'since'> {
@@ -63,7 +58,8 @@ export interface CheckOptions extends Pick<Flags, 'baseline' | 'since'> {
   readonly rules: readonly string[] | undefined;
   /** That of the standard output. */
   readonly format: Format;
-  readonly reports: readonly Report[];
+  /** What `--output-file` receives. */
+  readonly report: Report | null;
   readonly failOn: (typeof THRESHOLDS)[number];
   /** True if no flag has chosen `failOn`, so that the configuration may. */
   readonly isDefaultFailOn: boolean;
@@ -98,16 +94,7 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     if (rival) throw new Problem(texts.check.cannotCombine(`--${flag}`, `--${rival}`));
   }
   const format = choose('format', FORMATS) ?? (flags.json ? 'json' : 'text');
-  const reports = (
-    [
-      ['output-file', format],
-      ['sarif', 'sarif'],
-      ['gitlab', 'gitlab'],
-    ] as const
-  ).flatMap(([flag, each]) => {
-    const path = flags[flag];
-    return path === undefined ? [] : { format: each, path, flag };
-  });
+  const path = flags['output-file'];
   const rules = flags.rule?.map((rule) => ruleName({ rule }));
   return {
     ...flags,
@@ -118,8 +105,8 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     preset: choose('preset', PRESETS),
     rules,
     // A CI log should show the findings that went into a file.
-    format: flags.json ? 'json' : flags['output-file'] === undefined ? format : 'text',
-    reports,
+    format: flags.json ? 'json' : path === undefined ? format : 'text',
+    report: path === undefined ? null : { format, path },
     failOn: choose('fail-on', THRESHOLDS) ?? (rules?.includes('no-undecided-lock') ? 'undecided' : 'warning'),
     isDefaultFailOn: flags['fail-on'] === undefined && !rules,
     unsafeFixes: flags['unsafe-fixes'] ?? false,

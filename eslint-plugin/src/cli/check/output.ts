@@ -1,4 +1,4 @@
-/** Prints a run in the chosen format, and writes its report files. */
+/** Prints a run in the chosen format, and writes its report file. */
 import { Terminal } from '../shared/terminal.ts';
 import { writeOutput } from '../shared/write-files.ts';
 import { printForAgent } from './formats/agent.ts';
@@ -24,11 +24,12 @@ const PRINTERS: Readonly<Record<Format, (run: Run) => Promise<void> | void>> = {
 };
 
 export async function printRun(run: Run): Promise<void> {
+  const { report } = run.options;
   try {
-    // The files come first, because a reader that closes the pipe ends the process.
-    for (const { format, path } of run.options.reports) {
-      const text = await Terminal.capture((terminal) => PRINTERS[format]({ ...run, terminal }));
-      await writeOutput(path, text, run);
+    // The file comes first, because a reader that closes the pipe ends the process.
+    if (report) {
+      const text = await Terminal.capture((terminal) => PRINTERS[report.format]({ ...run, terminal }));
+      await writeOutput(report.path, text, run);
     }
   } finally {
     await PRINTERS[run.options.format](run);

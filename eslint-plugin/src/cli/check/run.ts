@@ -141,7 +141,7 @@ async function prepareAnalyzer(
   const { root } = selection;
   // A GitLab report says nothing of fixes, so it needs no more plans than the text does.
   const showsEveryFix =
-    [options, ...options.reports].some(({ format }) => format !== 'text' && format !== 'gitlab') ||
+    [options, options.report ?? options].some(({ format }) => format !== 'text' && format !== 'gitlab') ||
     terminal.json;
   const { preset, rules, trustsProject } = options;
   const homes = trustsProject ? ancestorsOf(process.cwd(), root) : [];

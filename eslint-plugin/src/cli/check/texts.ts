@@ -212,9 +212,9 @@ export const catalog = {
     zh: (file, command) => `基线文件 ${file} 不存在。要接受当前的全部问题，请用这条命令记录：${command}`,
   }),
   reportOverInput: message({
-    en: (flag: string, path: string) =>
-      `${flag} needs the name of a report to write, and ${path} is a folder or a source file`,
-    zh: (flag, path) => `${flag} 后面应是要生成的报告文件名，而 ${path} 是目录或源文件`,
+    en: (path: string) =>
+      `--output-file needs the name of a report to write, and ${path} is a folder or a source file`,
+    zh: (path) => `--output-file 后面应是要生成的报告文件名，而 ${path} 是目录或源文件`,
   }),
   baselineKnows: message({
     en: (file: string, count: number) =>

@@ -29,12 +29,12 @@ const SETUPS: Readonly<Record<ManagerName, (root: string) => Setup>> = {
     frozen: '--frozen-lockfile',
   }),
   yarn(root) {
-    const major = findYarnMajor(root);
+    const isClassic = isYarn1(root);
     // Corepack's default is Yarn 1, which hands over to a release that the project has committed.
     const isKnown = readPinned(root, 'yarn') ?? /^yarnPath:/m.test(readOrEmpty(join(root, '.yarnrc.yml')));
     return {
-      prepare: major === 1 || isKnown ? COREPACK : [...COREPACK, `corepack install --global yarn@${major}`],
-      frozen: major === 1 ? '--frozen-lockfile' : '--immutable',
+      prepare: isClassic || isKnown ? COREPACK : [...COREPACK, 'corepack install --global yarn@4'],
+      frozen: isClassic ? '--frozen-lockfile' : '--immutable',
     };
   },
   bun(root) {
@@ -55,35 +55,27 @@ function readPinned(root: string, name: ManagerName): string | undefined {
   return String(packageManager).startsWith(`${name}@`) ? findVersionIn(packageManager) : undefined;
 }
 
-/** By the major version of the lock file's format. Every version since 9 writes format 9. */
-const PNPM_BY_LOCK_FILE: Readonly<Partial<Record<string, string>>> = { 5: '7', 6: '8' };
 const DEFAULT_PNPM = '10';
 
-/** The version that has installed the project, or else the one that it asks for, or else one that reads its lock file. */
+/** The version that has installed the project, or else the one that it asks for. */
 function findPnpmVersion(root: string): string {
   const installer = /packageManager"?: ?"?pnpm@(.*)/.exec(
     readOrEmpty(join(root, 'node_modules/.modules.yaml')),
   );
   const { devEngines } = readManifest(join(root, 'package.json'));
   const wanted = [devEngines?.packageManager ?? []].flat().find(({ name }) => name === 'pnpm');
-  const format = /^lockfileVersion: ['"]?(\d+)/m.exec(readOrEmpty(join(root, 'pnpm-lock.yaml')))?.[1] ?? '';
-  return findVersionIn(installer?.[1] ?? wanted?.version) ?? PNPM_BY_LOCK_FILE[format] ?? DEFAULT_PNPM;
+  return findVersionIn(installer?.[1] ?? wanted?.version) ?? DEFAULT_PNPM;
 }
 
-/** From Yarn 2 on, a lock file names its format: 4 in Yarn 2, up to 6 in Yarn 3. */
-function findYarnMajor(root: string): number {
-  const format = Number(/^__metadata:\s+version: (\d+)/m.exec(readOrEmpty(join(root, 'yarn.lock')))?.[1]);
-  if (!format) return 1;
-  return format <= 4 ? 2 : format <= 6 ? 3 : 4;
-}
+/** From Yarn 2 on, a lock file starts with its metadata. */
+const isYarn1 = (root: string): boolean => !/^__metadata:/m.test(readOrEmpty(join(root, 'yarn.lock')));
 
 /** What lets a command run on a newer Node than the project asks for. Bun and later versions of Yarn do so anyway. */
 export function findEnginesOverride(folder: string): string {
   const manager = managerOf(folder);
   if (manager === 'npm') return 'npm_config_force=true ';
   if (manager === 'pnpm') return 'npm_config_engine_strict=false pnpm_config_engine_strict=false ';
-  const isYarn1 = manager === 'yarn' && findYarnMajor(findInstallRoot(folder).root) === 1;
-  return isYarn1 ? 'YARN_IGNORE_ENGINES=true ' : '';
+  return manager === 'yarn' && isYarn1(findInstallRoot(folder).root) ? 'YARN_IGNORE_ENGINES=true ' : '';
 }
 
 export function listInstallCommands(folder: string): string[] {

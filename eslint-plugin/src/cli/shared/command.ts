@@ -11,8 +11,6 @@ interface Option {
   short?: string;
   /** It may be given more than once. */
   multiple?: boolean;
-  /** A released flag that another one has replaced. It works, but the help leaves it out. */
-  deprecated?: boolean;
 }
 
 export type Options = Readonly<Record<string, Option>>;

@@ -17,11 +17,9 @@ export function commandHelp(
   { terminal, texts }: Pick<Call, 'terminal' | 'texts'>,
 ): string {
   const described: Readonly<Record<string, string>> = { ...texts.common, ...own };
-  const rows = Object.entries(options)
-    .filter(([, { deprecated }]) => !deprecated)
-    .map(
-      ([option, { value }]) => [`--${option}${value ? ` ${value}` : ''}`, described[option] ?? ''] as const,
-    );
+  const rows = Object.entries(options).map(
+    ([option, { value }]) => [`--${option}${value ? ` ${value}` : ''}`, described[option] ?? ''] as const,
+  );
   return [
     `lockproof ${name}: ${summary}`,
     '',

@@ -12,8 +12,7 @@ export async function runCommand<Name extends string, Texts extends CommonTexts 
   session: Omit<Call<Texts>, 'paths' | 'values'>,
 ): Promise<Exit> {
   const { terminal, texts } = session;
-  // The help lists the common options last, but a command's own declaration of one wins.
-  const options = { ...command.options, ...COMMON, ...command.options };
+  const options = { ...command.options, ...COMMON };
   const { paths, values } = readArguments(args, options, texts);
   if (values.help !== true) return command.run({ ...session, paths, values });
   terminal.say(commandHelp(name, texts[name], options, { terminal, texts }));

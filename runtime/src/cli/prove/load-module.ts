@@ -1,6 +1,5 @@
 /** Imports the user's JavaScript or TypeScript module. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { extname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findPackage, installing, Problem } from '../shared.ts';
@@ -24,18 +23,11 @@ export async function loadModule(path: string, texts: Texts): Promise<object> {
 
 async function importFile(file: string, texts: Texts): Promise<object> {
   const load = async (): Promise<object> =>
-    // On Node 20, an imported `.cts` module cannot require other TypeScript modules.
-    file.endsWith('.cts')
-      ? (createRequire(file)(file) as object)
-      : unwrapCommonJs((await import(pathToFileURL(file).href)) as object);
+    unwrapCommonJs((await import(pathToFileURL(file).href)) as object);
   if (!/\.[cm]?tsx?$/.test(file) || (await registerTsx(file))) return load();
-
-  const install = installing(['tsx']);
-  const { typescript } = process.features as { typescript?: unknown };
-  if (!typescript) throw new Problem(texts.prove.noTypeScript(install));
   return load().catch((error: unknown) => {
     throw isLoaderError(error)
-      ? new Problem(texts.prove.unsupportedTypeScript(error.message, install))
+      ? new Problem(texts.prove.unsupportedTypeScript(error.message, installing(['tsx'])))
       : error;
   });
 }

@@ -90,11 +90,6 @@ export const catalog = {
     en: 'no function releases the lock: export release(key, handle)',
     zh: '没有找到释放锁的函数，请导出 release(key, handle)',
   },
-  noTypeScript: message({
-    en: (install: string) =>
-      `this Node does not read TypeScript: pass the built JavaScript, or run ${install}`,
-    zh: (install) => `当前 Node 版本不支持 TypeScript：请传入编译后的 JavaScript，或运行 ${install}`,
-  }),
   unsupportedTypeScript: message({
     en: (error: string, install: string) =>
       `Node cannot load this TypeScript without tsx: ${install}. The error was: ${error}`,
