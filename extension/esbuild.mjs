@@ -52,6 +52,7 @@ const { metafile } = await build({
     'import.meta.filename': '__filename',
   },
   alias: {
+    ...BUNDLE.alias,
     'web-tree-sitter': createRequire(import.meta.url).resolve('web-tree-sitter'), // its file for CommonJS
     acorn: createRequire(import.meta.url).resolve('acorn'), // one copy for its CommonJS and ES importers
   },

@@ -36,6 +36,8 @@ export const BUNDLE = {
   bundle: true,
   platform: 'node',
   conditions: [SOURCE_CONDITION],
+  // Its main file is UMD, whose `require` calls esbuild cannot follow.
+  alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   // The licences are written to a file of their own, in full.
   legalComments: 'none',
   metafile: true,

@@ -11,7 +11,8 @@ import { listTarballFolders, placeTarball } from '../../eslint-plugin/src/cli/in
 import { NAME as PLUGIN, VERSION } from '../../eslint-plugin/src/support/version.ts';
 import { isPublished, listTarballs, RUNTIME } from '../../eslint-plugin/src/cli/shared/manifest.ts';
 import { findRepository } from '../../eslint-plugin/src/cli/shared/paths.ts';
-import { installingAll, listManagerFiles, managerOf } from '../../eslint-plugin/src/cli/shared/project.ts';
+import { managerOf } from '../../eslint-plugin/src/cli/shared/project.ts';
+import { installingAll, listManagerFiles } from '../../eslint-plugin/src/cli/workspaces.ts';
 import { replaceFile } from '../../eslint-plugin/src/cli/shared/replace-files.ts';
 import { listManifestsBelow, planManifests, type Tarballs, type Target } from './manifests.ts';
 import type { Texts } from './texts.ts';

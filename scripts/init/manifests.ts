@@ -1,20 +1,15 @@
 /** Plans the edits of `package.json` that make a project depend on Lockproof's tarballs. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { intersects, validRange } from 'semver';
 import { readEslintVersion } from '../../eslint-plugin/src/cli/eslint.ts';
 import type { TextChange } from '../../eslint-plugin/src/cli/init/edits.ts';
 import { hasLintSetup, listEslintConfigs, listFolders } from '../../eslint-plugin/src/cli/init/linters.ts';
-import {
-  addRuntime,
-  isPublished,
-  manifestFor,
-  readSpec,
-  RUNTIME,
-  setDependency,
-} from '../../eslint-plugin/src/cli/shared/manifest.ts';
+import { isPublished, manifestFor, readSpec, RUNTIME } from '../../eslint-plugin/src/cli/shared/manifest.ts';
+import { addRuntime, setDependency } from '../../eslint-plugin/src/cli/edit-manifest.ts';
 import { ancestorsOf, relativePath } from '../../eslint-plugin/src/cli/shared/paths.ts';
 import { NAME as PLUGIN } from '../../eslint-plugin/src/support/version.ts';
-import { findInstallRoot } from '../../eslint-plugin/src/cli/shared/project.ts';
+import { findInstallRoot } from '../../eslint-plugin/src/cli/workspaces.ts';
 
 /** For a project without a linter. */
 const ESLINT_RANGE = '^10.0.0';
@@ -58,8 +53,7 @@ export function findOldEslint({ manifest, root }: Target): string | null {
   const range = folders.map((each) => readSpec(join(each, 'package.json'), 'eslint')).find(Boolean);
   if (range === undefined && listEslintConfigs(folders).length === 0) return null;
   const version = readEslintVersion(dirname(manifest)) ?? range ?? '';
-  const [, operator, major, minor] = /^([~^=]?)(\d+)(?:\.(\d+))?[\w.-]*$/.exec(version) ?? [];
-  return Number(major) < 8 || (major === '8' && operator !== '^' && Number(minor) < 57) ? version : null;
+  return validRange(version) && !intersects(version, '>=8.57.0') ? version : null;
 }
 
 export function planManifests(

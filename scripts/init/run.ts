@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { localize } from '../../eslint-plugin/src/support/text.ts';
 import {
   COMMON,
@@ -26,9 +27,10 @@ import {
   RUNTIME,
 } from '../../eslint-plugin/src/cli/shared/manifest.ts';
 import { readOrEmpty, relativePath } from '../../eslint-plugin/src/cli/shared/paths.ts';
-import { installingAll, runningLockproof } from '../../eslint-plugin/src/cli/shared/project.ts';
+import { runningLockproof } from '../../eslint-plugin/src/cli/shared/project.ts';
+import { installingAll } from '../../eslint-plugin/src/cli/workspaces.ts';
 import { selectLanguage } from '../../eslint-plugin/src/cli/shared/run.ts';
-import { exitCodeFor, STOP_SIGNALS, type StopSignal } from '../../eslint-plugin/src/cli/shared/signals.ts';
+import { STOP_SIGNALS, type StopSignal } from '../../eslint-plugin/src/cli/shared/signals.ts';
 import { Terminal } from '../../eslint-plugin/src/cli/shared/terminal.ts';
 import { TEXTS } from '../../eslint-plugin/src/cli/texts.ts';
 import { packTarball } from '../package/tarball.ts';
@@ -155,10 +157,10 @@ for (const signal of STOP_SIGNALS)
   process.on(signal, () => {
     received = signal;
     if (stopStep) stopStep(signal);
-    else process.exit(exitCodeFor(signal));
+    else process.exit(convertProcessSignalToExitCode(signal));
   });
 
 await init(process.argv.slice(2)).catch((error: unknown) => {
   terminal.aside(`lockproof: ${messageOf(error)}`);
-  process.exitCode = received === null ? EXIT.failed : exitCodeFor(received);
+  process.exitCode = received === null ? EXIT.failed : convertProcessSignalToExitCode(received);
 });

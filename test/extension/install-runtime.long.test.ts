@@ -7,7 +7,7 @@ import { afterAll, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
 import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.ts';
 import { ADD_RUNTIME } from '../../extension/src/protocol/names.ts';
-import { isUncPath, listProgramPaths } from '../../eslint-plugin/src/cli/install/manager.ts';
+import { isUncPath } from '../../eslint-plugin/src/cli/install/manager.ts';
 import { until } from '../support/until.ts';
 import { repairedLock, wrongLock } from './support/project.ts';
 import { createWorkspace, shareServer } from './support/workspace.ts';
@@ -186,15 +186,8 @@ it('keeps what the user has saved during a failed install', async () => {
   expect(readdirSync(join(folder, 'vendor'))).toEqual(['notes.txt']);
 });
 
-it('knows the folders and programs of Windows', () => {
-  const windows = {
-    platform: 'win32',
-    env: { Path: '"C:\\Program Files\\nodejs";D:\\bin', PATHEXT: '.CMD' },
-  } as const;
-  expect(listProgramPaths('npm', windows)).toEqual([
-    'C:\\Program Files\\nodejs\\npm.CMD',
-    'D:\\bin\\npm.CMD',
-  ]);
+it('knows the network folders of Windows', () => {
+  const windows = { platform: 'win32' } as const;
   const paths = ['\\\\wsl$\\Ubuntu\\shop\\package.json', 'Z:\\shop\\package.json'];
   expect(paths.map((path) => isUncPath(path, windows))).toEqual([true, false]);
 });

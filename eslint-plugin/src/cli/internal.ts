@@ -17,14 +17,9 @@ export { runInstall, type InstallOptions } from './install/run-install.ts';
 export { placeTarball, type Tarball } from './install/tarball.ts';
 export { INSTALL_TEXTS } from './install/texts.ts';
 export { hunksBetween } from './lines.ts';
-export {
-  addRuntime,
-  findDeclaredRuntime,
-  findRuntimeSpec,
-  listManifests,
-  manifestFor,
-} from './shared/manifest.ts';
+export { findDeclaredRuntime, findRuntimeSpec, listManifests, manifestFor } from './shared/manifest.ts';
+export { addRuntime } from './edit-manifest.ts';
 export { ancestorsOf, readOrEmpty, relativePath } from './shared/paths.ts';
-export { findInstallRoot, installingAll, listLockFiles } from './shared/project.ts';
+export { findInstallRoot, installingAll, listLockFiles } from './workspaces.ts';
 export { findLanguage } from './shared/texts.ts';
 export { TEXTS as CLI_TEXTS } from './texts.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { planJobs } from '../../../eslint-plugin/src/cli/init/jobs.ts';
-import { findInstallRoot, installingAll } from '../../../eslint-plugin/src/cli/shared/project.ts';
+import { findInstallRoot, installingAll } from '../../../eslint-plugin/src/cli/workspaces.ts';
 import { lockproof } from './lockproof.ts';
 import { project } from './project.ts';
 

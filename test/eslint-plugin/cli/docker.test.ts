@@ -42,6 +42,7 @@ it.each([
   'COPY package.json ./\nCOPY ./vendor ./vendor\nRUN npm ci',
   'COPY --parents package.json vendor/*.tgz ./\nRUN npm ci',
   'COPY package.json .\nRUN npm install --global pnpm && apk add yarn && yarn build && npm run install',
+  'COPY package.json .\nRUN <<END\n# npm ci comes later.\n\napk add git\nEND',
   'RUN npm install serve\nCOPY package.json .',
   'COPY . .\nFROM node:22\nCOPY --from=0 /srv /app\nWORKDIR /app\nRUN npm ci',
 ])('accepts %j', async (steps) => {

@@ -1,6 +1,6 @@
 /** Collects the fixes of a run. They are applied in memory only. */
 import { formatChange, type FileChange, type Finding, type Rewrite } from '../../api/index.ts';
-import { planManifests, toReplacement, type TextPair } from './fix-plan.ts';
+import { toReplacement, type TextPair } from './fix-plan.ts';
 import type { AppliedFix, FixPlan } from './result.ts';
 import type { RunContext } from './run.ts';
 import type { Selection } from './select.ts';
@@ -38,7 +38,9 @@ export async function fixInMemory({ files, isExcluded }: Selection, context: Run
   if (options.trustsProject) await formatChanges(changes, context);
   if (options.fix === 'preview') for (const path of changes.keys()) project.setText(path, null);
   const sources = [...changes].map(([path, change]) => toReplacement(path, change, context));
-  return { fixes, sources, manifests: planManifests([...needsRuntime], texts) };
+  if (needsRuntime.size === 0) return { fixes, sources, manifests: [], install: null };
+  const { planRuntime } = await import('./add-runtime.ts');
+  return { fixes, sources, ...planRuntime([...needsRuntime], texts) };
 }
 
 /** Runs the project's Prettier on each fixed file that it had formatted. */

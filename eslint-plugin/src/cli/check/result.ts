@@ -66,6 +66,8 @@ export interface FixPlan {
   readonly sources: readonly Replacement[];
   /** The `package.json` files that gain the runtime. */
   readonly manifests: readonly Replacement[];
+  /** The command that installs the added runtime; null if none was added. */
+  readonly install: string | null;
 }
 
 export interface BaselineSummary {

@@ -1,4 +1,11 @@
 /** Reads the instructions of a Dockerfile that move files or install packages. */
+import {
+  DockerfileParser,
+  JSONInstruction,
+  Run,
+  type Flag,
+  type Instruction as Parsed,
+} from 'dockerfile-ast';
 
 export interface Copy {
   readonly sources: readonly string[];
@@ -25,54 +32,44 @@ const INSTALLS: Readonly<Record<string, readonly string[]>> = {
   bun: ['ci', 'i', 'install'],
 };
 
-export const isDockerfile = (name: string): boolean =>
-  /(?:^|[._-])(?:docker|container)file(?:$|[._-])/i.test(name) && !/\.(?:dockerignore|md)$/.test(name);
+export const readInstructions = (text: string): Instruction[] =>
+  DockerfileParser.parse(text)
+    .getInstructions()
+    .flatMap((parsed) => toInstruction(parsed) ?? []);
 
-export function readInstructions(text: string): Instruction[] {
-  return joinLines(text).flatMap(({ code, line }): Instruction | [] => {
-    const [keyword = '', ...words] = code.trim().split(/[ \t]+/);
-    const start = words.findIndex((word) => !word.startsWith('--'));
-    const [flags, rest] = [words.slice(0, start), words.slice(start).join(' ')];
-    const args = rest.match(/"[^"]*"|[^\s",[\]]\S*/g)?.map((arg) => arg.replaceAll('"', '')) ?? [];
-    switch (keyword.toUpperCase()) {
-      case 'FROM':
-        return { kind: 'from', base: args[0] ?? '', name: args[2] };
-      case 'WORKDIR':
-        return { kind: 'workdir', path: args[0] ?? '' };
-      case 'ADD':
-      case 'COPY':
-        return {
-          kind: 'copy',
-          sources: args.slice(0, -1),
-          destination: args.at(-1) ?? '',
-          from: flags.find((flag) => flag.startsWith('--from='))?.slice('--from='.length),
-          keepsFolders: flags.includes('--parents'),
-        };
-      case 'RUN':
-        return installsDependencies(rest)
-          ? { kind: 'install', line, mounts: flags.flatMap(readBindMount) }
-          : [];
-      default:
-        return [];
-    }
-  });
+function toInstruction(parsed: Parsed): Instruction | null {
+  const hasFlags = parsed instanceof JSONInstruction;
+  const flags = hasFlags ? parsed.getFlags() : [];
+  const listed = hasFlags ? parsed.getJSONStrings().map((each) => each.getJSONValue()) : [];
+  const args =
+    listed.length > 0 ? listed : parsed.getArguments().map((arg) => arg.getValue().replaceAll('"', ''));
+  switch (parsed.getKeyword()) {
+    case 'FROM':
+      return { kind: 'from', base: args[0] ?? '', name: args[2] };
+    case 'WORKDIR':
+      return { kind: 'workdir', path: args.join(' ') };
+    case 'ADD':
+    case 'COPY':
+      return {
+        kind: 'copy',
+        sources: args.slice(0, -1),
+        destination: args.at(-1) ?? '',
+        from: flags.find((flag) => flag.getName() === 'from')?.getValue() ?? undefined,
+        keepsFolders: flags.some((flag) => flag.getName() === 'parents'),
+      };
+    case 'RUN':
+      return installsDependencies(readHeredocs(parsed) ?? args.join(' '))
+        ? { kind: 'install', line: parsed.getRange().start.line + 1, mounts: flags.flatMap(readBindMount) }
+        : null;
+    default:
+      return null;
+  }
 }
 
-/** Joins continued lines and here-documents, and drops comments. */
-function joinLines(text: string): { code: string; line: number }[] {
-  const joined: { code: string; line: number }[] = [];
-  let isContinued = false;
-  let terminator: string | undefined;
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
-    if (/^\s*(?:#|$)/.test(line)) continue;
-    const last = joined.at(-1);
-    const code = line.replace(/\\\s*$/, '');
-    if (last && (isContinued || terminator)) last.code += `${isContinued ? ' ' : ' \n'}${code}`;
-    else joined.push({ code, line: index + 1 });
-    isContinued = code !== line;
-    terminator = line.trim() === terminator ? undefined : (terminator ?? /<<-?["']?(\w+)/.exec(line)?.[1]);
-  }
-  return joined;
+/** The script with its line breaks, and without comments; null unless it has a here-document. */
+function readHeredocs(parsed: Parsed): string | null {
+  if (!(parsed instanceof Run) || parsed.getHeredocs().length === 0) return null;
+  return parsed.getArgumentsContent()?.replaceAll(/^\s*#.*/gm, '') ?? null;
 }
 
 function installsDependencies(script: string): boolean {
@@ -89,10 +86,11 @@ function installsDependencies(script: string): boolean {
   });
 }
 
-function readBindMount(flag: string): Copy[] {
-  if (!flag.startsWith('--mount=')) return [];
-  const pairs = flag.slice('--mount='.length).split(',');
-  const options = Object.fromEntries(pairs.map((pair) => pair.split('='))) as Partial<Record<string, string>>;
+function readBindMount(flag: Flag): Copy[] {
+  if (flag.getName() !== 'mount') return [];
+  const options: Partial<Record<string, string>> = Object.fromEntries(
+    flag.getOptions().map((option) => [option.getName(), option.getValue() ?? '']),
+  );
   const {
     type = 'bind',
     from,

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, posix } from 'node:path';
 import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../shared/paths.ts';
-import { listLockFiles } from '../shared/project.ts';
+import { listLockFiles } from '../workspaces.ts';
 import { listInstalls, matches, type Install } from './build.ts';
-import { isDockerfile, readInstructions, type Instruction } from './dockerfile.ts';
+import type { Instruction } from './dockerfile.ts';
 
 const MAX_DEPTH = 5;
 const SKIPPED = /^(?:node_modules|\.(?:git|yarn|pnpm-store|next|venv))$/;
@@ -44,12 +44,19 @@ export async function findDockerFaults(
   const glob = tarballs.every((path) => basename(path).startsWith('lockproof-'))
     ? 'lockproof-*.tgz'
     : '*lockproof*.tgz';
-  const faults = (await listDockerfiles(top)).flatMap((path) =>
-    tarballs.flatMap((tarball) => checkBuild(path, top, { tarball, glob, readers })),
-  );
+  const paths = await listDockerfiles(top);
+  if (paths.length === 0) return [];
+  const { readInstructions } = await import('./dockerfile.ts');
+  const faults = paths.flatMap((path) => {
+    const instructions = readInstructions(readOrEmpty(path));
+    return tarballs.flatMap((tarball) => checkBuild(path, instructions, top, { tarball, glob, readers }));
+  });
   // One line may mend both tarballs, and several Dockerfiles may share one `.dockerignore`.
   return [...new Map(faults.map((fault) => [JSON.stringify(fault), fault])).values()];
 }
+
+const isDockerfile = (name: string): boolean =>
+  /(?:^|[._-])(?:docker|container)file(?:$|[._-])/i.test(name) && !/\.(?:dockerignore|md)$/.test(name);
 
 async function listDockerfiles(folder: string, depth = 0): Promise<string[]> {
   const found: string[] = [];
@@ -62,8 +69,12 @@ async function listDockerfiles(folder: string, depth = 0): Promise<string[]> {
   return found;
 }
 
-function checkBuild(path: string, top: string, { tarball, glob, readers }: Vendored): DockerFault[] {
-  const instructions = readInstructions(readOrEmpty(path));
+function checkBuild(
+  path: string,
+  instructions: readonly Instruction[],
+  top: string,
+  { tarball, glob, readers }: Vendored,
+): DockerFault[] {
   const context = guessContext(instructions, ancestorsOf(dirname(path), top)) ?? top;
   const inContext = [tarball, ...readers].flatMap((file): [string, string][] => {
     const relative = relativePath(file, context);

@@ -1,6 +1,7 @@
 /** Plans the edits that make `lockproof.config.json` name a baseline, so that `check`, ESLint and the editor all read it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { parseTree } from 'jsonc-parser';
 import { CONFIG_FILE } from '../../api/index.ts';
 import type { Run } from '../check/run.ts';
 import { ancestorsOf, relativePath } from '../shared/paths.ts';
@@ -27,15 +28,12 @@ export function planBaselineKeys({ result, analyzer }: Run): TextChange[] {
   });
 }
 
-/** The opening brace of a JSON file with comments, and the closing one if the object is empty. */
-const OPENING =
-  /^(?:\s|\/\/.*$|\/\*(?:(?!\*\/)[^])*\*\/)*\{(?=((?:\s|\/\/.*$|\/\*(?:(?!\*\/)[^])*\*\/)*\})?)/m;
-
+/** The key comes first, where it needs no comma after a comment. */
 function addKey(text: string, member: string): string {
+  const root = parseTree(text);
+  const start = (root?.offset ?? 0) + 1;
   const newline = text.includes('\r\n') ? '\r\n' : '\n';
   const indent = /^[\t ]+(?=")/m.exec(text)?.[0] ?? '  ';
-  return text.replace(
-    OPENING,
-    (opening, closing?: string) => `${opening}${newline}${indent}${member}${closing ? newline : ','}`,
-  );
+  const separator = root?.children?.length ? ',' : newline;
+  return `${text.slice(0, start)}${newline}${indent}${member}${separator}${text.slice(start)}`;
 }

@@ -1,7 +1,7 @@
 /** `lockproof init`: configures the rules, makes the runtime a production dependency, and runs the first check. */
 import { dirname, resolve } from 'node:path';
 import { Discovery } from '../check/discover.ts';
-import { planManifests } from '../check/fix-plan.ts';
+import { planRuntime, type RuntimePlan } from '../check/add-runtime.ts';
 import { toJson } from '../check/formats/json.ts';
 import { printSummary } from '../check/formats/summary.ts';
 import { readOptions } from '../check/options.ts';
@@ -14,7 +14,6 @@ import { usesLockproof } from '../eslint-levels.ts';
 import { chooseManager } from '../install/choose-manager.ts';
 import { formatCommand } from '../shared/invocation.ts';
 import { findRepository, relativePath } from '../shared/paths.ts';
-import { installingAll } from '../shared/project.ts';
 import type { Replacement } from '../shared/replace-files.ts';
 import { writeFiles } from '../shared/write-files.ts';
 import { NO_CI_SETUP, setUpCi } from './ci.ts';
@@ -33,7 +32,7 @@ export const command = defineCommand(FLAGS, async (call) => {
   limitArguments(call, 0);
   if (values.ci && planJobs(process.cwd()).length > 0)
     await chooseManager(process.cwd(), terminal, texts.init.install);
-  const manifests = planDependency(call);
+  const { manifests } = planDependency(call);
   const discovery = new Discovery(() => false, texts);
   discovery.add('.');
   const sources = [...discovery.files.keys()];
@@ -110,19 +109,23 @@ async function confirm(
 }
 
 /** No fix imports the runtime where the project pins an older Node, so production does without it there. */
-function planDependency({ texts }: Session): Replacement[] {
+function planDependency({ texts }: Session): RuntimePlan {
   const folder = process.cwd();
   const { isNewer } = findNodeVersion(folder, findRepository(folder) ?? folder);
-  return isNewer ? [] : planManifests([resolve('package.json')], texts);
+  return planRuntime(isNewer ? [] : [resolve('package.json')], texts);
 }
 
 /** Plans again, because `package.json` may also hold the ESLint configuration. Returns the command that updates the lock file. */
 async function writeDependency(session: Session): Promise<string | null> {
   const { terminal, texts } = session;
-  const [manifest] = planDependency(session);
-  if (!manifest) return null;
-  await writeFiles([manifest], session);
-  const install = installingAll(dirname(manifest.path));
-  terminal.say(texts.check.runtimeAdded([relativePath(manifest.path)], install));
+  const { manifests, install } = planDependency(session);
+  if (install === null) return null;
+  await writeFiles(manifests, session);
+  terminal.say(
+    texts.check.runtimeAdded(
+      manifests.map(({ path }) => relativePath(path)),
+      install,
+    ),
+  );
   return install;
 }

@@ -12,7 +12,7 @@ import {
   RUNTIME,
 } from '../shared/manifest.ts';
 import { relativePath } from '../shared/paths.ts';
-import { findInstallRoot } from '../shared/project.ts';
+import { findInstallRoot } from '../workspaces.ts';
 import type { Texts } from '../texts.ts';
 import { listIgnoredByGit } from './ignored.ts';
 import { isCheckedInCi } from './jobs.ts';

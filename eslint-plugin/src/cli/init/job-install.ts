@@ -2,13 +2,8 @@
 import { join } from 'node:path';
 import { readManifest } from '../shared/manifest.ts';
 import { readOrEmpty } from '../shared/paths.ts';
-import {
-  findInstallRoot,
-  installingAll,
-  listLockFiles,
-  managerOf,
-  type ManagerName,
-} from '../shared/project.ts';
+import { managerOf, type ManagerName } from '../shared/project.ts';
+import { findInstallRoot, installingAll, listLockFiles } from '../workspaces.ts';
 import { listIgnoredByGit } from './ignored.ts';
 
 interface Setup {

@@ -1,5 +1,6 @@
 /** The version of Node for a CI job: the project's, as long as Lockproof runs on it. */
 import { join } from 'node:path';
+import satisfies from 'semver/functions/satisfies.js';
 import { majorOfNode, MIN_NODE_MAJOR } from '../../support/node-version.ts';
 import { readManifest, type Manifest } from '../shared/manifest.ts';
 import { ancestorsOf, readOrEmpty, relativePath } from '../shared/paths.ts';
@@ -55,22 +56,7 @@ function readRange({ volta, devEngines, engines }: Manifest): string | undefined
 function chooseFrom(range: string): NodeVersion {
   // Yarn 1 refuses to install on another version, so a range within one line is kept.
   const pinned = /^[=~]?v?(\d+(?:\.\d+){0,2})(?:\.[x*])*$/.exec(range.trim())?.[1];
-  const version = pinned ?? MAJORS.find((major) => allows(range, major))?.toString();
+  // A job gets the newest version of its line.
+  const version = pinned ?? MAJORS.find((major) => satisfies(`${major}.999.999`, range))?.toString();
   return version && isSupported(version) ? { version } : FOR_OLDER_PROJECT;
-}
-
-/** True if a semver range admits the newest versions of a line. */
-function allows(range: string, major: number): boolean {
-  return range.split('||').some((alternative) => {
-    const bounds = alternative.replace(/(\S+)\s+-\s+(\S+)/, '>=$1 <=$2');
-    return [...bounds.matchAll(/([<>]=?|[~^=]?)\s*v?(\d+)(\.\d+)?\S*/g)].every(
-      ([, operator, bound, minor]) => {
-        const distance = major - Number(bound);
-        if (operator === '>=') return distance >= 0;
-        if (operator === '>') return minor ? distance >= 0 : distance > 0;
-        if (operator === '<=') return minor ? distance < 0 : distance <= 0;
-        return operator === '<' ? distance < 0 : distance === 0;
-      },
-    );
-  });
 }

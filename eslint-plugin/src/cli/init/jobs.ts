@@ -2,7 +2,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../shared/paths.ts';
-import { findInstallRoot, runningLockproof } from '../shared/project.ts';
+import { runningLockproof } from '../shared/project.ts';
+import { findInstallRoot } from '../workspaces.ts';
 import type { TextChange } from './edits.ts';
 import { readPipeline, type Pipeline } from './gitlab-pipeline.ts';
 import { findEnginesOverride, listInstallCommands } from './job-install.ts';

@@ -4,7 +4,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } f
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Localized } from '../../support/text.ts';
-import { addRuntime, parseManifest, restoreDependencies, RUNTIME } from '../shared/manifest.ts';
+import { addRuntime, restoreDependencies } from '../edit-manifest.ts';
+import { parseManifest, RUNTIME } from '../shared/manifest.ts';
 import { readOrNull } from '../shared/paths.ts';
 import { replaceFile } from '../shared/replace-files.ts';
 import { listsRuntime } from './manager.ts';

@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Localized } from '../../support/text.ts';
 import { Problem } from '../shared/command.ts';
-import { CHOSEN_MANAGER, findInstallRoot, listManagersIn } from '../shared/project.ts';
+import { CHOSEN_MANAGER, listManagersIn } from '../shared/project.ts';
+import { findInstallRoot } from '../workspaces.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import type { INSTALL_TEXTS } from './texts.ts';
 

@@ -1,13 +1,9 @@
 /** Runs a package manager so that it can be watched and ended. */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 
 /** The time that a package manager gets to clean up after itself, and its output to arrive. */
 const GRACE_MS = 2_000;
-const IS_WINDOWS = process.platform === 'win32';
 
 interface CommandOptions {
   readonly cwd: string;
@@ -18,53 +14,31 @@ interface CommandOptions {
 
 /** @returns true if the command has exited with 0 */
 export async function runCommand(command: string, { cwd, signal, onLine }: CommandOptions): Promise<boolean> {
+  const { execa } = await import('execa');
   if (signal.aborted) return false;
-  const child = spawn(command, {
+  const child = execa(command, {
     cwd,
     // Under CI, pnpm and Yarn refuse to change the lock file. In production, an install removes the development dependencies.
-    env: { ...process.env, CI: 'false', NODE_ENV: 'development', ELECTRON_RUN_AS_NODE: undefined },
-    // On Windows, the package managers are `.cmd` files, which need a shell.
+    env: { CI: 'false', NODE_ENV: 'development', ELECTRON_RUN_AS_NODE: undefined },
     shell: true,
-    // Elsewhere this makes a process group. On Windows it would open a console.
-    detached: !IS_WINDOWS,
-    windowsHide: true,
     // Without an input, a question cannot block the install.
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdin: 'ignore',
+    buffer: false,
+    reject: false,
+    cancelSignal: signal,
+    killDescendants: true,
+    forceKillAfterDelay: GRACE_MS,
   });
-  for (const input of [child.stdout, child.stderr])
+  for (const input of [child.stdout, child.stderr]) {
     createInterface({ input }).on('line', (raw) => {
       const line = stripVTControlCharacters(raw).trim();
       if (line) onLine(line);
     });
-  const closed = new Promise((resolve) => child.once('close', resolve));
-  const awaitClose = (): Promise<unknown> => Promise.race([closed, delay(GRACE_MS, null, { ref: false })]);
-  const kill = (): void => {
-    endTree(child.pid, 'SIGKILL');
-  };
-  process.prependListener('exit', kill);
-  try {
-    const [code] = (await once(child, 'exit', { signal })) as [number | null];
     // A daemon that an install script has started may keep the output open.
-    await awaitClose();
-    return code === 0;
-  } catch (error) {
-    if ((error as Error).name !== 'AbortError') throw error;
-    endTree(child.pid, 'SIGTERM');
-    await awaitClose();
-    if (!IS_WINDOWS) kill();
-    return false;
-  } finally {
-    process.off('exit', kill);
+    child.nodeChildProcess.once('exit', () => setTimeout(() => input.destroy(), GRACE_MS).unref());
   }
-}
-
-/** Windows has neither process groups nor a request to end, so `taskkill` ends the tree by force. */
-function endTree(pid: number | undefined, signal: NodeJS.Signals): void {
-  if (pid === undefined) return;
-  try {
-    if (IS_WINDOWS) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'], { windowsHide: true });
-    else process.kill(-pid, signal);
-  } catch {
-    // The group has ended already.
-  }
+  const { exitCode, isCanceled } = await child;
+  // A process that has ignored the request to end may outlive the package manager.
+  if (isCanceled) child.kill('SIGKILL');
+  return exitCode === 0 && !isCanceled;
 }

@@ -1,11 +1,10 @@
 /** What can be known of a package's manager without running it: whether it can run, and what it has installed. */
-import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
-import { dirname, join, posix, win32 } from 'node:path';
+import { accessSync, constants, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import which from 'which';
 import { findRuntimeSpec, isPublished, parseManifest, RUNTIME } from '../shared/manifest.ts';
 import { ancestorsOf, readOrEmpty } from '../shared/paths.ts';
 import { managerOf } from '../shared/project.ts';
-
-type System = Pick<NodeJS.Process, 'env' | 'platform'>;
 
 type ManagerObstacle = 'badManifest' | 'noManager' | 'uncFolder';
 
@@ -22,27 +21,14 @@ export function findManagerObstacle(manifest: string): ManagerObstacle | null {
   } catch {
     return 'badManifest';
   }
-  const manager = managerOf(dirname(manifest));
-  return listProgramPaths(manager, process).some((path) => existsSync(path)) ? null : 'noManager';
+  // In a worker thread, the names of variables are case-sensitive even on Windows, which spells this one `Path`.
+  const path = process.env.PATH ?? process.env.Path;
+  return which.sync(managerOf(dirname(manifest)), { path, nothrow: true }) ? null : 'noManager';
 }
 
 /** On Windows, npm, pnpm and Yarn start through `cmd.exe`. Given a UNC folder such as `\\wsl$\Ubuntu`, that runs them in `C:\Windows`. */
-export const isUncPath = (path: string, { platform }: Pick<System, 'platform'>): boolean =>
+export const isUncPath = (path: string, { platform }: Pick<NodeJS.Process, 'platform'>): boolean =>
   platform === 'win32' && path.startsWith('\\\\');
-
-/** The files that a shell tries for a command. */
-export function listProgramPaths(name: string, { env, platform }: System): string[] {
-  if (platform !== 'win32') return (env.PATH ?? '').split(':').map((folder) => posix.join(folder, name));
-  // In a worker thread, the names of variables are case-sensitive even on Windows, which spells this one `Path`.
-  const read = (variable: string): string[] | undefined =>
-    Object.entries(env)
-      .find(([key]) => key.toUpperCase() === variable)?.[1]
-      ?.split(';');
-  const extensions = read('PATHEXT') ?? ['.EXE', '.CMD'];
-  return (read('PATH') ?? []).flatMap((folder) =>
-    extensions.map((extension) => win32.join(folder.replaceAll('"', ''), name + extension)),
-  );
-}
 
 /** True if a lock file or Yarn's module map has an entry for the runtime, and not just for a name such as `eslint-plugin-lockproof`. */
 export const listsRuntime = (text: string): boolean => /(?<![\w-])lockproof(?!\w|-[a-z])/.test(text);

@@ -1,7 +1,7 @@
 /** Installs what a `package.json` lists, with its own package manager. The editor and a clone's `npm run init` share this folder. */
 import { dirname } from 'node:path';
 import type { Localized } from '../../support/text.ts';
-import { installingAll, listManagerFiles } from '../shared/project.ts';
+import { installingAll, listManagerFiles } from '../workspaces.ts';
 import type { Changes } from './changes.ts';
 import { runCommand } from './command.ts';
 import { isRuntimeInstalled } from './manager.ts';

@@ -1,12 +1,12 @@
-/** Makes the runtime a production dependency in `package.json`, and leaves the rest of the file as it is. */
+/** Reads `package.json`: what a package depends on, and whether it is published. */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { tryOrNull } from './errors.ts';
 import { ancestorsOf, readOrEmpty, relativePath } from './paths.ts';
 
 export const RUNTIME = 'lockproof';
-const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] as const;
-const SECTIONS = ['devDependencies', ...PRODUCTION] as const;
+export const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] as const;
+export const SECTIONS = ['devDependencies', ...PRODUCTION] as const;
 
 type Packages = Readonly<Record<string, string>>;
 type Tool = Readonly<Partial<Record<'name' | 'version', string>>>;
@@ -107,82 +107,4 @@ export function listTarballs(manifest: string): string[] {
     const [, path] = /^(?:file:|(?=\.))(.+\.tgz)$/.exec(readSpec(manifest, name) ?? '') ?? [];
     return path === undefined ? [] : resolve(dirname(manifest), path);
   });
-}
-
-/**
- * Adds the runtime to `dependencies`, or moves it there from `devDependencies`.
- *
- * @returns null if it is a production dependency already
- */
-export function addRuntime(text: string, spec: string): string | null {
-  const manifest = parseManifest(text);
-  if (PRODUCTION.some((section) => manifest[section]?.[RUNTIME] !== undefined)) return null;
-  const { [RUNTIME]: devSpec, ...devDependencies } = manifest.devDependencies ?? {};
-  const moved = devSpec === undefined ? text : withField(text, 'devDependencies', devDependencies);
-  return setDependency(moved, RUNTIME, devSpec ?? spec, 'dependencies');
-}
-
-/** Changes a package's entry where it stands, or else adds it to `section` in alphabetical order. */
-export function setDependency(
-  text: string,
-  name: string,
-  spec: string,
-  section: (typeof SECTIONS)[number],
-): string {
-  const manifest = parseManifest(text);
-  const current = SECTIONS.find((each) => manifest[each]?.[name] !== undefined);
-  if (current) return withField(text, current, { ...manifest[current], [name]: spec });
-  const entries = Object.entries(manifest[section] ?? {});
-  const next = entries.findIndex(([other]) => other > name);
-  entries.splice(next < 0 ? entries.length : next, 0, [name, spec]);
-  return withField(text, section, Object.fromEntries(entries));
-}
-
-/**
- * Gives some packages their former entries back, in a manifest that has been edited since.
- *
- * @throws SyntaxError
- */
-export function restoreDependencies(text: string, before: string, names: readonly string[]): string {
-  const [current, former] = [parseManifest(text), parseManifest(before)];
-  return SECTIONS.reduce((restored, section) => {
-    if (names.every((name) => current[section]?.[name] === former[section]?.[name])) return restored;
-    const entries = new Map(Object.entries(current[section] ?? {}));
-    for (const name of names) {
-      const spec = former[section]?.[name];
-      if (spec === undefined) entries.delete(name);
-      else entries.set(name, spec);
-    }
-    return withField(restored, section, Object.fromEntries(entries));
-  }, text);
-}
-
-/** Sets a top-level field, with the file's indentation and line endings. */
-function withField(text: string, field: string, value: Packages): string {
-  const newline = /\r?\n/.exec(text.trim())?.[0] ?? '';
-  const indent = /\n([\t ]+)/.exec(text)?.[1] ?? '';
-  const json = JSON.stringify(value, null, indent).replaceAll('\n', newline + indent);
-  const found = findObject(text, field);
-  if (found) return text.slice(0, found[0]) + json + text.slice(found[1]);
-  const end = text.lastIndexOf('}');
-  const members = text.slice(0, end).trimEnd();
-  const comma = members.endsWith('{') ? '' : ',';
-  return `${members}${comma}${newline}${indent}"${field}": ${json}${newline}${text.slice(end)}`;
-}
-
-/** The range of a top-level field's object value. */
-function findObject(text: string, field: string): readonly [start: number, end: number] | null {
-  let depth = 0;
-  let name = '';
-  let start = -1;
-  for (const { 0: token, index } of text.matchAll(/"(?:\\.|[^"\\])*"|[{}[\]]/g)) {
-    if (token === '{' || token === '[') {
-      if (depth === 1 && name === field) start = index;
-      depth += 1;
-    } else if (token === '}' || token === ']') {
-      depth -= 1;
-      if (depth === 1 && start >= 0) return [start, index + 1];
-    } else if (depth === 1) name = JSON.parse(token) as string;
-  }
-  return null;
 }

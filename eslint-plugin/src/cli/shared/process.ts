@@ -1,10 +1,11 @@
 /** The `lockproof` process: clean-up, failed output and exit. */
 import { fstatSync, writeFileSync, writeSync } from 'node:fs';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { EXIT, type Life, type Runner } from './command.ts';
 import { tryOrNull } from './errors.ts';
 import { setScript } from './invocation.ts';
 import { selectLanguage } from './run.ts';
-import { exitCodeFor, Signals } from './signals.ts';
+import { Signals } from './signals.ts';
 import { Terminal } from './terminal.ts';
 import { COMMON_TEXTS, findLanguage, type CommonTexts } from './texts.ts';
 
@@ -63,7 +64,7 @@ function createLife(): Life {
   let onStop: (() => void) | null = null;
   const signals = new Signals((signal) => {
     if (onStop) onStop();
-    else exit(exitCodeFor(signal));
+    else exit(convertProcessSignalToExitCode(signal));
   });
 
   const life: Life = {

@@ -1,12 +1,11 @@
 /** The user's project: its installed packages and its package manager. */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { tryOrNull } from './errors.ts';
 import { readManifest } from './manifest.ts';
-import { ancestorsOf, findRepository } from './paths.ts';
-import { isInWorkspace, PNPM_WORKSPACE } from './workspaces.ts';
+import { ancestorsOf } from './paths.ts';
 
 /**
  * Resolves a package as the project's code would.
@@ -29,6 +28,8 @@ interface Manager {
   readonly run: string;
 }
 
+export const PNPM_WORKSPACE = 'pnpm-workspace.yaml';
+
 const NPM: Manager = {
   name: 'npm',
   files: ['package-lock.json', 'npm-shrinkwrap.json'],
@@ -36,7 +37,7 @@ const NPM: Manager = {
   dev: '--save-dev',
   run: 'npx --no',
 };
-const MANAGERS: readonly Manager[] = [
+export const MANAGERS: readonly Manager[] = [
   {
     name: 'pnpm',
     files: ['pnpm-lock.yaml', PNPM_WORKSPACE],
@@ -65,27 +66,8 @@ export function listManagersIn(folder: string): Manager[] {
   return named ? [named] : present;
 }
 
-const findManagerIn = (folder: string): Manager | undefined => listManagersIn(folder)[0];
-
-const detectManager = (folder: string): Manager =>
-  ancestorsOf(folder).map(findManagerIn).find(Boolean) ?? NPM;
-
-/** The folder whose lock file covers a package, and the package manager's files there. Never a folder above the repository. */
-export function findInstallRoot(folder: string): { root: string; files: string[] } {
-  const ancestors = findManagerIn(folder) ? [] : ancestorsOf(folder, findRepository(folder) ?? undefined);
-  const root = ancestors.find((each) => isInWorkspace(folder, each)) ?? folder;
-  return { root, files: detectManager(folder).files.map((file) => join(root, file)) };
-}
-
-/** The lock files that cover a package, whether they exist or not. */
-export const listLockFiles = (manifest: string): string[] =>
-  findInstallRoot(dirname(manifest)).files.filter((path) => !path.endsWith(PNPM_WORKSPACE));
-
-/** The files of all package managers. One may write another's: npm keeps a `yarn.lock` up to date. */
-export function listManagerFiles(manifest: string): string[] {
-  const { root } = findInstallRoot(dirname(manifest));
-  return MANAGERS.flatMap(({ files }) => files.map((file) => join(root, file)));
-}
+export const detectManager = (folder: string): Manager =>
+  ancestorsOf(folder).flatMap(listManagersIn)[0] ?? NPM;
 
 /** The command that adds development dependencies. Not for Lockproof's own packages, which are not in the registry. */
 export function installing(packages: readonly string[]): string {
@@ -97,12 +79,3 @@ export const managerOf = (folder: string): ManagerName => detectManager(folder).
 
 /** The command that runs the `lockproof` that a project has installed. */
 export const runningLockproof = (folder: string): string => `${detectManager(folder).run} lockproof`;
-
-/** The command that installs what `package.json` lists. */
-export function installingAll(folder: string): string {
-  const manager = managerOf(folder);
-  const workspace = ancestorsOf(folder).find((each) => existsSync(join(each, PNPM_WORKSPACE)));
-  // In a package that its workspace does not list, pnpm 10 would install the workspace instead.
-  const isUnlisted = manager === 'pnpm' && workspace !== undefined && !isInWorkspace(folder, workspace);
-  return `${manager} install${isUnlisted ? ' --ignore-workspace' : ''}`;
-}

@@ -2,14 +2,10 @@
  * A signal ends the process by its default action, because a listener would have to wait for the event loop, which an analysis
  * blocks for seconds. So there are listeners only while a command has something to finish or to undo.
  */
-import { constants } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 
 export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 export type StopSignal = (typeof STOP_SIGNALS)[number];
-
-/** The shell's convention. */
-export const exitCodeFor = (signal: StopSignal): number => 128 + constants.signals[signal];
 
 /** npm forwards Ctrl-C, so one key press arrives twice. A signal after this delay kills the process. */
 const DUPLICATE_SIGNAL_MS = 1_000;

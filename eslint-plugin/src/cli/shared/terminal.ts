@@ -179,7 +179,7 @@ export function rowsOf(rows: readonly Row[]): string[] {
 /** A line may break after a space, `、` or `：`, or before a Chinese character, so paths stay whole and no line starts with punctuation. */
 const BREAK = /(?<=[ 、：])|(?<![（“])(?=\p{Script=Han})/u;
 
-/** Wraps and indents a text. */
+/** Wraps and indents a text. `wrap-ansi` breaks only at spaces, and is as slow to load as `string-width`. */
 export function wrapped(text: string, indent: string, width: number): string {
   const lines: string[] = [];
   for (const paragraph of text.split('\n')) {

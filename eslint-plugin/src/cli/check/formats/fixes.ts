@@ -1,10 +1,8 @@
 /** What `--fix` changed, or would change. */
-import { dirname } from 'node:path';
 import { groupBy } from '../../../support/groups.ts';
 import { formatCommand } from '../../shared/invocation.ts';
 import { unifiedDiff } from '../../lines.ts';
 import { relativePath } from '../../shared/paths.ts';
-import { installingAll } from '../../shared/project.ts';
 import { singleLine, wrapped, type Style } from '../../shared/terminal.ts';
 import { findingId, ruleName, type FixPlan } from '../result.ts';
 import type { Run } from '../run.ts';
@@ -20,17 +18,13 @@ export function listDiffs({ sources, manifests }: FixPlan): { file: string; diff
   });
 }
 
-/** The command that installs the added runtime; null if none was added. */
-export const installCommandOf = ({ manifests: [first] }: FixPlan): string | null =>
-  first ? installingAll(dirname(first.path)) : null;
-
 export function printFixes(plan: FixPlan, run: Run): void {
   const {
     terminal,
     options,
     texts: { check },
   } = run;
-  const { fixes, sources, manifests } = plan;
+  const { fixes, sources, manifests, install } = plan;
   // A patch shows its safe fixes itself.
   const named = fixes.filter(
     ({ kind, notes }) => options.fix === 'write' || kind === 'unsafe' || notes.length > 0,
@@ -59,7 +53,6 @@ export function printFixes(plan: FixPlan, run: Run): void {
   if (sources.length > 0 && !options.rules && !fixes.some((fix) => ruleName(fix) === RENEWAL_RULE))
     terminal.say(check.needsRenewal(formatCommand('explain', RENEWAL_RULE)));
   printLeft(run);
-  const install = installCommandOf(plan);
   if (install !== null) terminal.say(check.runtimeAdded(manifests.map(formatPosition), install));
 }
 

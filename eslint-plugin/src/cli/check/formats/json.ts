@@ -12,7 +12,7 @@ import { relativePath } from '../../shared/paths.ts';
 import { mapRepairs } from '../repairs.ts';
 import { countFiles, countLocks, findingId, ruleName, verdictOf, type ReportedFinding } from '../result.ts';
 import type { Run } from '../run.ts';
-import { installCommandOf, listDiffs } from './fixes.ts';
+import { listDiffs } from './fixes.ts';
 import { summarizeRepair } from './repair.ts';
 import { describeCommentFault, describeSettling } from './wording.ts';
 
@@ -38,7 +38,7 @@ export function toJson(run: Run) {
     files: countFiles(result),
     repairedFiles: plan && options.fix === 'write' ? plan.sources.length : 0,
     changes: plan ? listDiffs(plan) : [],
-    install: plan && installCommandOf(plan),
+    install: plan?.install ?? null,
     fixes: plan?.fixes.map(withFile) ?? [],
     findings: findings.map((finding) => toFinding(finding, repairs.get(finding), run)),
     summary: { locks: result.locks.length, ...countLocks(result, options) },
