@@ -45,6 +45,8 @@ export interface RunContext extends CheckContext {
 /** A finished run, with everything that the output formats need. */
 export interface Run extends RunContext {
   readonly result: CheckResult;
+  /** The result with the findings that a baseline accepts, which `--fix` repairs too. */
+  readonly beforeBaseline: CheckResult;
 }
 
 export async function runCheck(check: CheckContext): Promise<Run> {
@@ -109,6 +111,7 @@ async function runStages(check: CheckContext): Promise<Run> {
     ...context,
     options: failsOnUndecided ? { ...options, failOn: 'undecided' } : options,
     result: { ...shown, baseline: update.summary },
+    beforeBaseline: result,
   };
 }
 

@@ -13,9 +13,8 @@ const MAX_FILES_WITH_PLANS = 1_000;
 
 /** Completes the findings that a baseline has left. Where the output shows one fix per defect, its findings share that. */
 export async function planShownFixes(result: CheckResult, context: RunContext): Promise<CheckResult> {
-  const { analyzer, progress } = context;
   const { findings, locks } = result;
-  const { showsFixPer } = analyzer.setup;
+  const { showsFixPer } = context.analyzer.setup;
   const files = countChecked(result);
   const plansAll = showsFixPer === 'defect' || (files <= MAX_FILES_WITH_ALL_PLANS && !result.isNarrowed);
   const plannedEntries = files > MAX_FILES_WITH_PLANS ? 0 : MAX_PLANNED_ENTRIES;
@@ -25,6 +24,23 @@ export async function planShownFixes(result: CheckResult, context: RunContext): 
       : groupDefects(findings, locks)
           .slice(0, plansAll ? Infinity : plannedEntries)
           .map((defect) => defect.findings);
+  return { ...result, findings: await planGroups(groups, result, context) };
+}
+
+/** Plans the fix of every finding, whatever the output shows. */
+export async function countSafeFixes(result: CheckResult, context: RunContext): Promise<number> {
+  const groups = result.findings.map((finding) => [finding] as const);
+  const planned = await planGroups(groups, result, context);
+  return planned.filter(({ fix }) => fix?.kind === 'safe').length;
+}
+
+/** Returns all findings. Those of a group get the fix of its first one. */
+async function planGroups(
+  groups: readonly (readonly [ReportedFinding, ...ReportedFinding[]])[],
+  { findings, locks }: CheckResult,
+  context: RunContext,
+): Promise<ReportedFinding[]> {
+  const { analyzer, progress } = context;
   const fixes = new Map<ReportedFinding, ReportedFinding['fix']>();
   for (const [index, group] of groups.entries()) {
     const [first] = group;
@@ -33,7 +49,7 @@ export async function planShownFixes(result: CheckResult, context: RunContext): 
     for (const finding of group) fixes.set(finding, fix);
   }
   const planned = findings.map((each) => ({ ...each, fix: fixes.get(each) ?? each.fix }));
-  return { ...result, findings: await shareFixes(planned, locks, context) };
+  return shareFixes(planned, locks, context);
 }
 
 /** A finding may have no fix yet and get one after another's, as a release does once its acquire has NX. It then shares that fix. */

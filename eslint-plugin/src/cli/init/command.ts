@@ -2,12 +2,14 @@
 import { dirname, resolve } from 'node:path';
 import { Discovery } from '../check/discover.ts';
 import { planRuntime, type RuntimePlan } from '../check/add-runtime.ts';
+import { formatRerun } from '../check/formats/hints.ts';
 import { toJson } from '../check/formats/json.ts';
 import { printSummary } from '../check/formats/summary.ts';
 import { readOptions } from '../check/options.ts';
 import type { Session } from '../check/progress.ts';
 import { hasFailed } from '../check/result.ts';
 import { runCheck } from '../check/run.ts';
+import { countSafeFixes } from '../check/shown-fixes.ts';
 import { defineCommand, type Call } from '../command.ts';
 import { EXIT, limitArguments, Problem } from '../shared/command.ts';
 import { usesLockproof } from '../eslint-levels.ts';
@@ -57,7 +59,8 @@ export const command = defineCommand(FLAGS, async (call) => {
   const run = await runCheck({ ...call, options });
   // Neither findings nor a project without code are a failure of the set-up.
   const isChecked = !hasFailed(run.result);
-  printSummary(run);
+  const safeFixes = await countSafeFixes(run.beforeBaseline, run);
+  printSummary(run, { offersFix: false });
   // Rules that are added by hand need the baseline too. It must not come from a check that has skipped the project's settings.
   const ci =
     values.ci && isChecked && !hasSkippedSettings ? await setUpCi(run, values.yes ?? false) : NO_CI_SETUP;
@@ -65,9 +68,11 @@ export const command = defineCommand(FLAGS, async (call) => {
     terminal.say(`\n${texts.init.offerBaseline(formatCommand('check'), formatCommand('init', '--ci'))}`);
   const faults = await checkTarballs();
   if (terminal.json)
-    terminal.result({ config, changed, problem, install, ...ci, ...faults, check: toJson(run) });
+    terminal.result({ config, changed, problem, install, safeFixes, ...ci, ...faults, check: toJson(run) });
   for (const followUp of listFollowUps(plan, faults, texts))
     terminal.say(`\n${terminal.styled('yellow', followUp)}`);
+  // A baseline hides these findings from `eslint --fix`.
+  if (safeFixes > 0) terminal.say(`\n${texts.init.safeFixes(safeFixes, formatRerun(options, '--fix'))}`);
   return problem === null && isChecked ? EXIT.fine : EXIT.failed;
 });
 

@@ -40,6 +40,13 @@ export const catalog = {
     zh: (check, command) =>
       `要查看这些问题，请运行：${check}\n请先尽量修复，再让 CI 接受剩余的问题、只对新问题报错：${command}`,
   }),
+  safeFixes: message({
+    en: (count: number, command: string) =>
+      count === 1
+        ? `1 finding has a safe fix. To apply it, run: ${command}`
+        : `${count} findings have a safe fix. To apply the fixes, run: ${command}`,
+    zh: (count, command) => `有 ${count} 个问题可以安全修复。要应用这些修复，请运行：${command}`,
+  }),
   recordBaseline: message({
     en: (file: string) => `Record today's findings in ${file}, so that only new ones fail?`,
     zh: (file) => `把现有的问题记入 ${file}，之后只对新问题报错吗？`,

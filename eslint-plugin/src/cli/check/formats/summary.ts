@@ -8,7 +8,7 @@ import { printFixes } from './fixes.ts';
 import { formatRerun } from './hints.ts';
 import { describeCommentFault, formatPosition } from './wording.ts';
 
-export function printSummary(run: Run): void {
+export function printSummary(run: Run, { offersFix = true } = {}): void {
   const { result, options, terminal } = run;
   printSkipped(run);
   printIncomplete(run);
@@ -16,7 +16,7 @@ export function printSummary(run: Run): void {
     terminal.warn(`${formatPosition(fault)}: ${describeCommentFault(fault, run)}`);
   printBaseline(run);
   if (result.plan) printFixes(result.plan, run);
-  printNextFix(run);
+  if (offersFix) printNextFix(run);
 
   const { wrong, undecided } = countLocks(result, options);
   const isClean = listIncomplete(result).length + wrong + undecided === 0 && countChecked(result) > 0;
