@@ -34,7 +34,7 @@ export const run: Runner = (args, terminal, life) =>
     const { name, rest } = splitArguments(args);
     if (isTool(name))
       return runCommand(name, (await TOOLS[name]()).command, rest, { terminal, texts, ...life });
-    if (isPluginCommand(name)) throw new Problem(texts.needsPlugin(name, PLUGIN, INSTALL_GUIDE));
+    if (isPluginCommand(name)) throw new Problem(texts.missingPackage(PLUGIN, INSTALL_GUIDE));
     if (name === '--help' || name === '-h') terminal.say(generalHelp({ terminal, texts }));
     else if (name === '--version') terminal.say(version);
     else throw new Problem(texts.unknownCommand(name, formatCommand('--help')));

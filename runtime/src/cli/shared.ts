@@ -14,7 +14,7 @@ export {
   splitArguments,
 } from '../../../eslint-plugin/src/cli/shared/commands.ts';
 export { messageOf, tryOrNull } from '../../../eslint-plugin/src/cli/shared/errors.ts';
-export { formatCommand } from '../../../eslint-plugin/src/cli/shared/invocation.ts';
+export { formatCommand, quote } from '../../../eslint-plugin/src/cli/shared/invocation.ts';
 export { parseManifest, type Manifest } from '../../../eslint-plugin/src/cli/shared/manifest.ts';
 export { relativePath } from '../../../eslint-plugin/src/cli/shared/paths.ts';
 export { runProcess } from '../../../eslint-plugin/src/cli/shared/process.ts';

@@ -43,12 +43,6 @@ const catalog = {
     en: (option: string) => `${option} needs the address of a Redis server, such as redis://127.0.0.1:6379`,
     zh: (option) => `${option} 需要 Redis 服务器的地址，例如 redis://127.0.0.1:6379`,
   }),
-  needsPlugin: message({
-    en: (command: string, plugin: string, guide: string) =>
-      `${command} needs ${plugin}, which is not installed, or is older than lockproof. Install it from its tarball: see ${guide}`,
-    zh: (command, plugin, guide) =>
-      `${command} 需要 ${plugin}，但它没有安装，或者版本比 lockproof 旧。请用 tarball 安装，见 ${guide}`,
-  }),
 };
 
 export type Texts = Localized<typeof catalog>;

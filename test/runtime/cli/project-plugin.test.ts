@@ -50,7 +50,7 @@ test('without the plugin, its commands name what is missing, and the others work
     });
   for (const name of ['init', 'check', 'explain', 'report']) {
     const { status, stderr } = run(name);
-    expect(stderr).toContain(`lockproof: ${name} needs eslint-plugin-lockproof, which is not installed`);
+    expect(stderr).toContain('lockproof: eslint-plugin-lockproof is not installed');
     expect(status).toBe(2);
   }
   expect(run('--help').stdout).toMatch(/^ {2}check +find wrong Redis locks/m);

@@ -3,14 +3,11 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { ARG, readArgs } from '../args.ts';
 import { defineCommand } from '../command.ts';
-import { EXIT, findPackage, Problem, writeFiles } from '../shared.ts';
+import { EXIT, findPackage, Problem, quote, writeFiles } from '../shared.ts';
 import { INSTALL_GUIDE } from '../installation.ts';
 import { resolveModule } from '../prove/load-module.ts';
 import { planTest } from './plan.ts';
 import { COMMANDS } from './template.ts';
-
-const quoteForShell = (path: string): string =>
-  /^[\p{L}\d_./\\@-]+$/u.test(path) ? path : `"${path.replace(/["$`]/g, '\\$&')}"`;
 
 export const command = defineCommand({ out: { type: 'string', value: 'FILE' }, arg: ARG }, async (call) => {
   const { texts, terminal, values, paths } = call;
@@ -30,7 +27,7 @@ export const command = defineCommand({ out: { type: 'string', value: 'FILE' }, a
 
   terminal.sayFirst([[texts.writes, shown]]);
   await writeFiles([{ path: out, before: null, after: Buffer.from(text) }], call);
-  const run = `${COMMANDS[runner]} ${quoteForShell(shown)}`;
+  const run = `${COMMANDS[runner]} ${quote(shown)}`;
   if (terminal.json) terminal.result({ file: shown, runner, run });
   else terminal.say(texts['init-test'].written(run));
   return EXIT.fine;
