@@ -7,8 +7,11 @@ import { project, WRONG } from './project.ts';
 
 /** Its TTL is missing, and no fix chooses one. */
 const BY_HAND = `import { randomUUID } from 'node:crypto';
-export async function lockCart(redis) {
-  return redis.set('cart:lock', randomUUID(), 'NX');
+import { releaseLease } from 'lockproof';
+export async function withCart(redis, work) {
+  const token = randomUUID();
+  if (!(await redis.set('cart:lock', token, 'NX'))) return;
+  try { await work(); } finally { await releaseLease(redis, 'cart:lock', token); }
 }
 `;
 
