@@ -1,8 +1,7 @@
 /** Times whole processes for the benchmarks of `lockproof check`. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buildProject } from '../support/project.ts';
 
 export const root = join(import.meta.dirname, '../..');
 
@@ -42,10 +41,6 @@ export function timeNode(args: readonly string[], cwd: string, cacheFolder?: str
 }
 
 export function withTemporaryFolder<Result>(use: (folder: string) => Result): Result {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-bench-'));
-  try {
-    return use(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using project = buildProject();
+  return use(project.folder);
 }

@@ -1,11 +1,10 @@
 /** `npm run bench -- editor:soak`: how much the language server grows in thousands of edits. Exits with 1 above its limit. Linux only. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { median } from '../../scripts/median.mjs';
 import { LanguageServer } from '../extension/support/language-server.ts';
 import { createProject, wrongLock } from '../extension/support/project.ts';
+import { buildProject } from '../support/project.ts';
 
 const EDITS = 5_000;
 const ALLOWED_MB = 5;
@@ -38,8 +37,8 @@ const STEADY_MALLOC = {
 };
 
 const project = createProject();
-const logs = mkdtempSync(join(tmpdir(), 'lockproof-heap-'));
-const log = join(logs, 'heap.log');
+const logs = buildProject();
+const log = logs.at('heap.log');
 const server = await LanguageServer.start(project.folder, {
   nodeArguments: [...STEADY_V8, '--expose-gc', `--import=data:text/javascript,${encodeURIComponent(PROBE)}`],
   env: { ...process.env, ...STEADY_MALLOC, HEAP_LOG: log },
@@ -59,7 +58,7 @@ try {
 } finally {
   await server.stop();
   project.remove();
-  rmSync(logs, { recursive: true });
+  logs.remove();
 }
 
 const live = rounds.map((round) => round.live);

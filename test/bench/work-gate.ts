@@ -4,11 +4,11 @@
  * Fails if `lockproof check` takes over 5 % more steps, runs or parses on a fixture than `work-counts.json` records. `--record` writes
  * that file anew. A commit that raises a count says why.
  */
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { check } from '../eslint-plugin/cli/lockproof.ts';
+import { buildProject } from '../support/project.ts';
 import { recordWork, sumWork } from '../support/work.ts';
 import { FIXTURES } from './work-fixtures.ts';
 
@@ -21,31 +21,26 @@ const COMMANDS = [[], ['--json'], ['--fix-dry-run', '--unsafe-fixes']];
 type Counts = Record<string, number>;
 
 async function countFixture(name: string, files: Readonly<Record<string, string>>): Promise<Counts> {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-bench-')));
+  using project = buildProject({ 'package.json': '{ "type": "module" }', ...files });
+  const { folder } = project;
   const counts: Counts = {};
-  try {
-    for (const [file, text] of Object.entries({ 'package.json': '{ "type": "module" }', ...files }))
-      writeFileSync(join(folder, file), text);
-    for (const args of COMMANDS) {
-      const title = `${name}: ${['check', ...args].join(' ')}`;
-      const work = await recordWork(async () => {
-        const { code, stdout, stderr } = await check(folder, ...FLAGS, ...args);
-        if (code !== 0 && code !== 1) throw new Error(`${title} failed:\n${stdout}${stderr}`);
-      });
-      // A plan may be the first to need a file's analysis. That is still work of the analysis, wherever it happens.
-      const parts = {
-        analysis: sumWork(work.filter(({ purpose }) => purpose !== 'verify')),
-        verification: sumWork(work.filter(({ purpose }) => purpose === 'verify')),
-      };
-      if (parts.analysis.runs === 0) throw new Error(`${title} has analysed nothing`);
-      for (const [part, sum] of Object.entries(parts))
-        for (const unit of ['steps', 'runs', 'parses'] as const)
-          counts[`${title}: ${part} ${unit}`] = sum[unit];
-    }
-    return counts;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  for (const args of COMMANDS) {
+    const title = `${name}: ${['check', ...args].join(' ')}`;
+    const work = await recordWork(async () => {
+      const { code, stdout, stderr } = await check(folder, ...FLAGS, ...args);
+      if (code !== 0 && code !== 1) throw new Error(`${title} failed:\n${stdout}${stderr}`);
+    });
+    // A plan may be the first to need a file's analysis. That is still work of the analysis, wherever it happens.
+    const parts = {
+      analysis: sumWork(work.filter(({ purpose }) => purpose !== 'verify')),
+      verification: sumWork(work.filter(({ purpose }) => purpose === 'verify')),
+    };
+    if (parts.analysis.runs === 0) throw new Error(`${title} has analysed nothing`);
+    for (const [part, sum] of Object.entries(parts))
+      for (const unit of ['steps', 'runs', 'parses'] as const)
+        counts[`${title}: ${part} ${unit}`] = sum[unit];
   }
+  return counts;
 }
 
 const { values } = parseArgs({ options: { record: { type: 'boolean' } } });

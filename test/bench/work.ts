@@ -7,13 +7,13 @@
  * With `--commits`, it checks the last commits of a clone with one cache, and lists each result that was computed again with the input
  * that had changed. The steps and parses of a result do not include those of the results that it has asked for.
  */
-import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, relative, resolve, sep } from 'node:path';
+import { existsSync } from 'node:fs';
+import { relative, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Work } from '../../eslint-plugin/src/project/cache/work.ts';
 import { groupBy } from '../../eslint-plugin/src/support/groups.ts';
 import { check, lockproofHere } from '../eslint-plugin/cli/lockproof.ts';
+import { buildProject } from '../support/project.ts';
 import { recordResults, recordWork, sumWork } from '../support/work.ts';
 import { checkOutCommits, listHistories, type History } from './history.ts';
 import { CHECKOUTS_OPTION, checkOutProjects } from './large-projects.ts';
@@ -52,26 +52,22 @@ async function countColdRun(folder: string): Promise<void> {
 }
 
 async function listRepeatedWork(history: History, count: number): Promise<void> {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-bench-')));
-  const [cwd, env] = [join(folder, 'checkout'), { LOCKPROOF_CACHE_DIR: join(folder, 'cache') }];
+  using project = buildProject();
+  const [cwd, env] = [project.at('checkout'), { LOCKPROOF_CACHE_DIR: project.at('cache') }];
   const shorten = (text: string): string => text.replaceAll(cwd + sep, '').replaceAll(/\p{Cc}/gu, ' ');
-  try {
-    for (const commit of checkOutCommits(history, cwd, count)) {
-      const results = await recordResults(() => lockproofHere(['check', ...FLAGS], { cwd, env }));
-      const { steps, parses } = sumWork(results.flatMap(({ work }) => work));
+  for (const commit of checkOutCommits(history, cwd, count)) {
+    const results = await recordResults(() => lockproofHere(['check', ...FLAGS], { cwd, env }));
+    const { steps, parses } = sumWork(results.flatMap(({ work }) => work));
+    console.log(
+      `${history.name} at ${commit.slice(0, 8)}: ${results.length} results, ${steps} steps, ${parses} parses`,
+    );
+    const repeated = results.flatMap(({ key, cause, work }) =>
+      cause === null ? [] : { key, cause, ...sumWork(work) },
+    );
+    for (const each of repeated.sort((a, b) => b.steps - a.steps || b.parses - a.parses))
       console.log(
-        `${history.name} at ${commit.slice(0, 8)}: ${results.length} results, ${steps} steps, ${parses} parses`,
+        `  ${each.steps} steps, ${each.parses} parses: ${shorten(each.key)}  ←  ${shorten(each.cause)}`,
       );
-      const repeated = results.flatMap(({ key, cause, work }) =>
-        cause === null ? [] : { key, cause, ...sumWork(work) },
-      );
-      for (const each of repeated.sort((a, b) => b.steps - a.steps || b.parses - a.parses))
-        console.log(
-          `  ${each.steps} steps, ${each.parses} parses: ${shorten(each.key)}  ←  ${shorten(each.cause)}`,
-        );
-    }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 

@@ -62,7 +62,7 @@ export function buildProject(files: Contents = {}, options: Options = {}): Proje
   const folder = realpathSync(mkdtempSync(join(parent, 'lockproof-project-')));
   const at = (path: string): string => join(folder, path);
   const remove = (): void => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   };
 
   if (template) cpSync(template, folder, { recursive: true });

@@ -1,7 +1,5 @@
 /** Fixes a small project in a temporary folder, as `check --fix` does. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import {
   createProject,
   languageOfFile,
@@ -12,6 +10,7 @@ import {
   type Project,
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
+import { buildProject } from '../../support/project.ts';
 
 export type Files = Readonly<Record<string, string>>;
 
@@ -54,63 +53,56 @@ export const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
 
 /** @throws if a result does not parse, or the fixes do not converge */
 export async function fixProject(given: Files, options: FixOptions = {}): Promise<Fixed> {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-fix-')));
   const files: Record<string, string> = { 'package.json': manifest(true), ...given };
+  using onDisk = buildProject(files);
+  const root = onDisk.folder;
   const inProject = <T extends Finding>(finding: T): T => ({
     ...finding,
     path: relative(root, finding.path),
   });
-  try {
-    for (const [name, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(root, name)), { recursive: true });
-      writeFileSync(join(root, name), text);
-    }
-    const project = createProject({ root });
-    const paths = Object.keys(files).flatMap((name) => (languageOfFile(name) ? [join(root, name)] : []));
-    const found = (await listFindings(project, paths, options)).map(inProject);
-    const applied: Planned<Rewrite>[] = [];
-    const chosen: Rewrite[] = [];
-    const apply = async (among: readonly string[]): Promise<void> => {
-      const choose = async (finding: Finding): Promise<Rewrite | null> => {
-        const fix = isSelected(finding, options) ? await planFix(project, finding, options) : null;
-        if (!fix || !mayApply(fix, options)) return null;
-        chosen.push(fix);
-        return fix;
-      };
-      const targets = among.map((path) => ({ path, explicit: false }));
-      const isGuarded = !options.singleFile && !options.only && (options.apply ?? 'safe') === 'safe';
-      const steps = isGuarded
-        ? await project.applySafeFixes(targets, { choose })
-        : project.applyFixes(targets, { choose });
-      for await (const { finding, fix } of steps) {
-        applied.push(inProject({ ...finding, fix }));
-        for (const { path, after } of fix.files) {
-          // The analysis parses only files that may contain a lock.
-          if (isScript(path)) parse(path, after);
-          files[relative(root, path)] = after;
-        }
-      }
+  const project = createProject({ root });
+  const paths = Object.keys(files).flatMap((name) => (languageOfFile(name) ? [join(root, name)] : []));
+  const found = (await listFindings(project, paths, options)).map(inProject);
+  const applied: Planned<Rewrite>[] = [];
+  const chosen: Rewrite[] = [];
+  const apply = async (among: readonly string[]): Promise<void> => {
+    const choose = async (finding: Finding): Promise<Rewrite | null> => {
+      const fix = isSelected(finding, options) ? await planFix(project, finding, options) : null;
+      if (!fix || !mayApply(fix, options)) return null;
+      chosen.push(fix);
+      return fix;
     };
-    for (const among of options.singleFile ? paths.toSorted().map((path) => [path]) : [paths])
-      await apply(among);
-    const left: Planned[] = [];
-    for (const finding of await listFindings(project, paths, options))
-      left.push(inProject({ ...finding, fix: await planFix(project, finding, options) }));
-    if (left.some(({ fix }) => mayApply(fix, options))) throw new Error('The fixes do not converge');
-    const locks = await project.locks(await Promise.all(paths.map((path) => project.summarize(path))));
-    const declined = left.filter(({ fix }) => fix.kind === 'declined');
-    options.onDeclined?.(
-      project,
-      declined.map((one) => ({ ...one, path: join(root, one.path) })),
-      locks,
-    );
-    // Without a chosen fix, `left` has the very plans that `check` announces.
-    if (options.onUnapplied && chosen.length > 0)
-      (await listUnapplied(root, { found, applied, left })).forEach(options.onUnapplied);
-    return { files, found, applied, left, locks };
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
+    const targets = among.map((path) => ({ path, explicit: false }));
+    const isGuarded = !options.singleFile && !options.only && (options.apply ?? 'safe') === 'safe';
+    const steps = isGuarded
+      ? await project.applySafeFixes(targets, { choose })
+      : project.applyFixes(targets, { choose });
+    for await (const { finding, fix } of steps) {
+      applied.push(inProject({ ...finding, fix }));
+      for (const { path, after } of fix.files) {
+        // The analysis parses only files that may contain a lock.
+        if (isScript(path)) parse(path, after);
+        files[relative(root, path)] = after;
+      }
+    }
+  };
+  for (const among of options.singleFile ? paths.toSorted().map((path) => [path]) : [paths])
+    await apply(among);
+  const left: Planned[] = [];
+  for (const finding of await listFindings(project, paths, options))
+    left.push(inProject({ ...finding, fix: await planFix(project, finding, options) }));
+  if (left.some(({ fix }) => mayApply(fix, options))) throw new Error('The fixes do not converge');
+  const locks = await project.locks(await Promise.all(paths.map((path) => project.summarize(path))));
+  const declined = left.filter(({ fix }) => fix.kind === 'declined');
+  options.onDeclined?.(
+    project,
+    declined.map((one) => ({ ...one, path: join(root, one.path) })),
+    locks,
+  );
+  // Without a chosen fix, `left` has the very plans that `check` announces.
+  if (options.onUnapplied && chosen.length > 0)
+    (await listUnapplied(root, { found, applied, left })).forEach(options.onUnapplied);
+  return { files, found, applied, left, locks };
 }
 
 const describeRewrite = ({ id, files }: Rewrite): string =>

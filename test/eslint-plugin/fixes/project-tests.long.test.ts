@@ -1,18 +1,9 @@
 /** Runs the tests of the cases in `fixtures/fixes/tests` under Vitest, after their fix. */
 import { spawnSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { projectForTest, writeFiles } from '../../support/project.ts';
 import { V8_FLAGS } from '../../support/v8-flags.ts';
 import { fixProject, type Files } from './fix-project.ts';
 import { readCase } from './golden/case-file.ts';
@@ -22,18 +13,10 @@ const MODULES = join(import.meta.dirname, '../../../node_modules');
 
 /** One run for all projects. Each case replaces its client, so nothing connects. */
 function runVitest(projects: ReadonlyMap<string, Files>): Record<string, string> {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-tests-')));
-  onTestFinished(() => {
-    rmSync(root, { recursive: true, force: true });
-  });
-  mkdirSync(join(root, 'node_modules'));
-  for (const name of ['ioredis', 'ioredis-mock', 'lockproof', 'redis', 'vitest'])
-    symlinkSync(realpathSync(join(MODULES, name)), join(root, 'node_modules', name), 'junction');
+  const packages = ['ioredis', 'ioredis-mock', 'lockproof', 'redis', 'vitest'];
+  const { folder: root } = projectForTest({}, { packages });
   const configs = [...projects].map(([name, files]) => {
-    for (const [file, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(root, name, file)), { recursive: true });
-      writeFileSync(join(root, name, file), text);
-    }
+    writeFiles(join(root, name), files);
     return {
       ...('vitest.config.js' in files && { extends: join(root, name, 'vitest.config.js') }),
       root: join(root, name),

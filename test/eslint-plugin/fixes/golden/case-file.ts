@@ -2,6 +2,7 @@
  * Reads a golden case: a header of `name: value` lines and `#` comments, the project's files below `-- path --` lines,
  * and the expected result from the first `== section ==` line on. CONTRIBUTING.md describes the header.
  */
+import { readTxtar } from '../../../../scripts/quality/txtar.ts';
 import type { Files, FixOptions } from '../fix-project.ts';
 
 const OUTCOMES = ['fixed', 'partly fixed', 'unchanged', 'no finding'] as const;
@@ -22,17 +23,15 @@ type Field = (typeof FIELDS)[number];
 
 export function readCase(text: string): GoldenCase {
   const [input = ''] = text.split(/^== \w+ ==$/m);
-  const [header = '', ...parts] = input.split(/^-- (.+) --\n/m);
+  const { header, files } = readTxtar(input);
   const fields = readHeader(header);
   const choose = <T extends string>(field: Field, choices: readonly T[], fallback?: T): T =>
     oneOf(fields.get(field) ?? fallback, choices, field);
   const lineEnd = choose('line-ends', ['lf', 'crlf'], 'lf') === 'lf' ? '\n' : '\r\n';
-  const files = parts.flatMap((name, index) =>
-    index % 2 === 0 ? [[name, parts[index + 1]?.replaceAll('\n', lineEnd) ?? ''] as const] : [],
-  );
+  const texts = Object.entries(files).map(([name, text]) => [name, text.replaceAll('\n', lineEnd)] as const);
   return {
     input,
-    files: Object.fromEntries(files),
+    files: Object.fromEntries(texts),
     outcome: choose('expect', OUTCOMES),
     options: {
       apply: choose('apply', ['safe', 'unsafe', 'alternative'], 'safe'),
