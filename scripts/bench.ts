@@ -8,8 +8,6 @@ interface Benchmark {
   readonly file: string;
   /** True if it compares with other packages, which are kept out of the workspace. */
   readonly needsRivals?: boolean;
-  /** The version of Node that its limit was set for. */
-  readonly node?: string;
 }
 
 const BENCHMARKS = new Map<string, Benchmark>([
@@ -20,7 +18,7 @@ const BENCHMARKS = new Map<string, Benchmark>([
   ['work:gate', { file: 'work-gate.ts' }],
   ['lint', { file: 'lint-large.ts' }],
   ['lint:peers', { file: 'lint.mjs', needsRivals: true }],
-  ['lint:gate', { file: 'gate.mjs', node: '20.20.2' }],
+  ['lint:gate', { file: 'gate.mjs' }],
   ['locks', { file: 'locks.mjs' }],
   ['editor', { file: 'editor.mjs' }],
   ['editor:soak', { file: 'editor-soak.ts' }],
@@ -40,11 +38,10 @@ if (!benchmark) {
   process.exit(2);
 }
 
-const { file, needsRivals, node } = benchmark;
+const { file, needsRivals } = benchmark;
 await npm(root, 'run', 'build');
 if (needsRivals) await npm(root, 'install', '--prefix', 'test/bench', '--omit=peer', '--no-package-lock');
-const [program, ...runner] = node ? ['npx', '--yes', `node@${node}`] : [process.execPath];
-const { status } = spawnSync(program, [...runner, join('test/bench', file), ...args], {
+const { status } = spawnSync(process.execPath, [join('test/bench', file), ...args], {
   cwd: root,
   stdio: 'inherit',
 });

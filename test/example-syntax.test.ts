@@ -1,16 +1,13 @@
-/** Every JavaScript or TypeScript example of the manual, and so of `explain`, parses on the oldest supported Node.js. */
+/** Every JavaScript or TypeScript example of the manual, and so of `explain`, parses. */
 import { Linter } from 'eslint';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { listMarkdownFiles, readPage, type Block } from './runtime/pages/page.ts';
 
-/** The last edition whose whole syntax Node.js 20 has. */
-const NODE_20 = 2024;
-
 const linter = new Linter();
 
-function findSyntaxError(code: string, ecmaVersion: Linter.EcmaVersion): string | undefined {
-  const messages = linter.verify(code, { languageOptions: { ecmaVersion } }, { allowInlineConfig: false });
+function findSyntaxError(code: string): string | undefined {
+  const messages = linter.verify(code, {}, { allowInlineConfig: false });
   return messages.find(({ fatal }) => fatal)?.message;
 }
 
@@ -24,28 +21,17 @@ const stripTypes = (code: string): string =>
     },
   }).outputText;
 
-/** A diff is no whole program, so those of its lines are taken that are statements by themselves. */
-function listPrograms({ language, code }: Omit<Block, 'name'>): string[] {
-  if (language !== 'diff') return [language === 'ts' ? stripTypes(code) : code];
-  const lines = code.split('\n').map((line) => line.slice(1));
-  return lines.filter((line) => findSyntaxError(line, 'latest') === undefined);
-}
-
-const listErrors = (block: Omit<Block, 'name'>): string[] =>
-  listPrograms(block).flatMap((code) => findSyntaxError(code, NODE_20) ?? []);
+const findError = ({ language, code }: Omit<Block, 'name'>): string | undefined =>
+  findSyntaxError(language === 'ts' ? stripTypes(code) : code);
 
 const blocks = listMarkdownFiles()
   .flatMap((file) => readPage(file).blocks)
-  .filter(({ language }) => ['js', 'ts', 'diff'].includes(language));
+  .filter(({ language }) => ['js', 'ts'].includes(language));
 
 test.each(blocks)('$name', (block) => {
-  expect(listErrors(block)).toEqual([]);
+  expect(findError(block)).toBeUndefined();
 });
 
-test.each([
-  { language: 'js', code: 'await using lease = await acquire();' },
-  { language: 'ts', code: 'await using lease: Lease = await acquire();' },
-  { language: 'diff', code: ' try {\n+  await using lease = await acquire();' },
-])('newer syntax is noticed in a $language block', (block) => {
-  expect(listErrors(block)).toHaveLength(1);
+test.each(['js', 'ts'])('a syntax error is noticed in a %s block', (language) => {
+  expect(findError({ language, code: 'const lease = 1; const lease = 2;' })).toBeDefined();
 });

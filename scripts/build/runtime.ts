@@ -55,7 +55,10 @@ async function buildEsm(): Promise<void> {
     format: 'esm',
     minify: true,
   });
-  write(join(folder, 'dist/NOTICES.txt'), printNotices(folder, own.metafile, Object.keys(acorn.metafile.inputs)));
+  write(
+    join(folder, 'dist/NOTICES.txt'),
+    printNotices(folder, own.metafile, Object.keys(acorn.metafile.inputs)),
+  );
 }
 
 /** Jest cannot load ES modules. esbuild splits only those, so their chunks are converted one by one. */

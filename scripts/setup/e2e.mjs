@@ -1,7 +1,7 @@
 /**
  * For the end-to-end tests: prepares VS Code unless it is there, and answers where it and the browser are, as JSON.
  *
- *   node scripts/setup/e2e.mjs [1.139|1.100]
+ *   node scripts/setup/e2e.mjs [newest|oldest]
  */
 import { requireBrowser } from './tools.mjs';
 import { prepareVscode } from './vscode.mjs';

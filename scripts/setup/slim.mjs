@@ -2,7 +2,11 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-const UNUSED_MODULES = [/^@github\/copilot-sdk-/, /^@microsoft\/mxc-sdk$/, /^@vscode\/windows-/];
+const UNUSED_MODULES = [
+  /^@(?:github|microsoft)\/copilot-sdk-/,
+  /^@microsoft\/mxc-sdk$/,
+  /^@vscode\/windows-/,
+];
 const UNUSED_FOLDERS = [
   'extensions/copilot',
   'extensions/mermaid-markdown-features',

@@ -1,22 +1,22 @@
 /**
- * The VS Code versions that the end-to-end flow can run in. The npm package `code-server` carries a complete VS Code server,
- * which is all that is used of it; its shrinkwrap pins every dependency.
+ * The VS Code versions that the end-to-end flow can run in: the oldest that the extension supports, and the newest. The npm
+ * package `code-server` carries a complete VS Code server, which is all that is used of it. Its dependencies are pinned by its
+ * shrinkwrap or, where it has none, to the versions that were published `before` a date.
  */
-export const DEFAULT_LINE = '1.139';
+export const DEFAULT_LINE = 'newest';
 
 export const LINES = {
-  1.139: {
-    codeServer: '4.139.1',
+  oldest: {
+    codeServer: '4.133.0',
     integrity:
-      'sha512-fUYvJVdz4ZoVJfakGiGWXFMpF8K1ObsrpGvX17ZxNpKOzdNHs7lANT670JTr4ZhA8DnWqyvvmFG/d3HV9Yy6ew==',
+      'sha512-8ktBn0rgEbmomRiGlo3LfHD+CV9WDg11sL9IHYBAj8Hz48WDkn53jUZFKcSuCXwqkr7mKNr28nE0xQPO/cttQg==',
     node: '24.22.3',
-    natives: ['@vscode/spdlog', '@vscode/native-watchdog'], // node-pty comes compiled
   },
-  '1.100': {
-    codeServer: '4.100.3',
+  newest: {
+    codeServer: '4.151.0',
     integrity:
-      'sha512-q/Fh2DOxCRNhC/WiG/6sAhSKnj7ZACTVBaeeZ+rWjol//0FCbl/qg1ln5ecZ99jYcfqMxZZAyWcN+YBIo0DgpA==',
-    node: '20.20.2',
-    natives: ['@vscode/spdlog', 'native-watchdog', 'node-pty'],
+      'sha512-6S6R+P0dlMpjEBOIdbTzG3n0mC9LDwDBfwHszZcY8G9ztsLWEPzgScHXfocUqPesNjGo0p66tRpDtgKSnx6Hbg==',
+    node: '24.22.3',
+    before: '2026-12-18',
   },
 };

@@ -12,6 +12,6 @@ export async function measured(script, args) {
 }
 
 /** What the rules of `recommended` may cost, as a part of the parse time. */
-export const LIMIT = 0.08;
+export const LIMIT = 0.1;
 
 export const ruleRatio = ({ rulesMs, parseMs }) => rulesMs / parseMs;

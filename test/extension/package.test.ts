@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, it } from 'vitest';
 import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.ts';
+import { LINES } from '../../scripts/setup/vscode-lines.mjs';
 import { findInstalledTool } from '../../scripts/tools/find-tool.ts';
 import { projectForTest } from '../support/project.ts';
 
@@ -111,6 +112,11 @@ it('activates only for the languages that it checks', () => {
   );
 });
 
-it('is typed against the oldest VS Code that it says it runs in', () => {
-  expect(manifest.engines.vscode).toBe(`^${manifest.devDependencies['@types/vscode'] ?? ''}`);
+// Not every version of VS Code has its types published.
+it('is typed against no newer VS Code than the oldest that it says it runs in', () => {
+  const minorOf = (version = ''): number => Number(version.split('.')[1]);
+  expect(minorOf(manifest.devDependencies['@types/vscode'])).toBeLessThanOrEqual(
+    minorOf(manifest.engines.vscode),
+  );
+  expect(minorOf(manifest.engines.vscode)).toBe(minorOf(LINES.oldest.codeServer));
 });

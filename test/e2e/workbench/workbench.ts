@@ -1,4 +1,4 @@
-/** A VS Code window, used by keyboard as a person would. Selectors hold for VS Code 1.100 to 1.139. */
+/** A VS Code window, used by keyboard as a person would. Selectors hold for VS Code 1.133 to 1.151. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { FrameLocator, Locator, Page } from 'playwright-core';

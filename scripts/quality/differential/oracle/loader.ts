@@ -57,7 +57,7 @@ function compileFile(specifier: string, files: Files): Module {
   const { code } = transformSync(addStepCounts(name, text), {
     loader: name.endsWith('.ts') ? 'ts' : 'js',
     format: 'cjs',
-    target: 'node20',
+    target: 'node26',
     tsconfigRaw: { compilerOptions: { experimentalDecorators: true } },
   });
   const module = compile(code);

@@ -1,0 +1,1 @@
+export const LINES: Readonly<Record<'oldest' | 'newest', { readonly codeServer: string }>>;
