@@ -3,7 +3,7 @@ import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 import lockproof from './eslint-plugin/src/index.ts';
 
-/** Type queries take most of a run on all files, so CI lints tests without types unless `FULL=1`. Editors and local runs apply every rule. */
+/** Type queries take most of a run on all files, so CI lints tests without types. Editors and local runs apply every rule. */
 const SKIPPED_IN_CI = [
   {
     files: ['test/**/*.ts'],
@@ -57,5 +57,5 @@ export default defineConfig(
     files: ['test/**'],
     rules: { 'lockproof/require-release': 'off' },
   },
-  process.env.CI && !process.env.FULL ? SKIPPED_IN_CI : [],
+  process.env.CI ? SKIPPED_IN_CI : [],
 );

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { addPlanGate, holdPlans } from '../extension/support/plan-gate.ts';
 import { createProject, wrongLock } from '../extension/support/project.ts';
 import { MUTEX, mutexCaller } from '../extension/support/samples.ts';
+import { IS_DEEP } from '../support/depth.ts';
 import { poll } from './workbench/poll.ts';
 import { ownVscode } from './workbench/vscode.ts';
 import type { Workbench } from './workbench/workbench.ts';
@@ -61,7 +62,7 @@ const LANGUAGES = [
   },
 ] as const;
 
-describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
+describe.each(LANGUAGES.slice(0, IS_DEEP ? 2 : 1))(
   'in $locale',
   async ({
     locale,

@@ -23,6 +23,8 @@ export interface Places {
 
 declare module 'vitest' {
   export interface ProvidedContext {
+    /** Which VS Code the project runs in. */
+    line: string;
     places: Places;
   }
 }
@@ -30,14 +32,14 @@ declare module 'vitest' {
 const root = resolve(import.meta.dirname, '../..');
 
 export default async function setup(project: TestProject): Promise<() => void> {
-  const line = process.env.VSCODE_LINE;
-  const answer = execFileSync(process.execPath, [`${root}/scripts/setup/e2e.mjs`, ...(line ? [line] : [])], {
+  const { line } = project.getProvidedContext();
+  const answer = execFileSync(process.execPath, [`${root}/scripts/setup/e2e.mjs`, line], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const { vscode, browser } = JSON.parse(answer) as Pick<Places, 'vscode' | 'browser'>;
   const packed = mkdtempSync(join(tmpdir(), 'lockproof-neighbours-'));
-  const failures = join(root, 'artifacts', line ?? '');
+  const failures = join(root, 'artifacts', line);
   const pictures = process.env.PICTURES ?? failures;
   for (const folder of [failures, pictures]) mkdirSync(folder, { recursive: true });
   project.provide('places', {

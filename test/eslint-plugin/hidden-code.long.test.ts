@@ -5,8 +5,9 @@ import { hideCode } from '../../scripts/quality/differential/hidden-code.ts';
 import { readSeeds, withClients } from '../../scripts/quality/differential/seeds.ts';
 import { draw, SEED } from '../../scripts/quality/draw.ts';
 import { listFindingsOfCutRuns } from '../engine/step-limits.ts';
+import { IS_DEEP } from '../support/depth.ts';
 
-const COUNT = process.env.FULL ? 4 : 1;
+const COUNT = IS_DEEP ? 4 : 1;
 
 describe.each(readSeeds())('$name', (seed) => {
   test('gets no finding when one expression is hidden', async () => {
@@ -23,7 +24,7 @@ describe.each(readSeeds())('$name', (seed) => {
   test('gets no further finding under ever smaller step limits', () => {
     const sources = Object.entries(withClients(seed.files)).filter(([name]) => /\.c?[jt]s$/.test(name));
     const files = Object.fromEntries(sources.map(([name, text]) => [name.replace(/\.ts$/, '.js'), text]));
-    const factor = (process.env.FULL ? 0.85 : 0.5) + draw(seed.name, 'limits') / 10;
+    const factor = (IS_DEEP ? 0.85 : 0.5) + draw(seed.name, 'limits') / 10;
     const added = sources
       .filter(([name]) => name in seed.files)
       .flatMap(([name, main]) =>

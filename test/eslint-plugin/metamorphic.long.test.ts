@@ -1,6 +1,6 @@
 /**
  * Renaming locals, or moving constants, scripts and helpers to another file, changes no verdict and never makes a fix safer.
- * By default a sample of the fixtures is run. `SHARE=1` runs all, and `SEED=2` makes other choices.
+ * By default a sample of the fixtures is run. `npm run test:deep` runs all, and `SEED=2` makes other choices.
  */
 import { expect, test } from 'vitest';
 import { draw } from '../../scripts/quality/draw.ts';

@@ -1,4 +1,4 @@
-/** A lock that passes must stop passing, and stay on the list, when it is broken. `SHARE=1` runs every mutant. */
+/** A lock that passes must stop passing, and stay on the list, when it is broken. `npm run test:deep` runs every mutant. */
 import { expect, test } from 'vitest';
 import { mutateLocks } from '../../scripts/quality/mutants.ts';
 import { MUTATIONS } from '../../scripts/quality/mutations.ts';

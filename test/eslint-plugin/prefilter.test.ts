@@ -4,6 +4,7 @@ import { Linter } from 'eslint';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
+import { IS_DEEP } from '../support/depth.ts';
 import { plugin } from './plugin.ts';
 import { program } from './programs.ts';
 
@@ -32,7 +33,7 @@ test('a program that the gate closes on has no report when it is opened', async 
       fc.pre(!mayContainLock(code));
       expect(reports(code, OPEN)).toEqual([]);
     }),
-    process.env.FULL ? { numRuns: 2_000 } : { numRuns: 150, seed: 1 },
+    IS_DEEP ? { numRuns: 2_000 } : { numRuns: 150, seed: 1 },
   );
 });
 

@@ -4,6 +4,7 @@ import { Linter } from 'eslint';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { join } from 'node:path';
+import { IS_DEEP } from '../support/depth.ts';
 import { root } from './lint.ts';
 import { plugin } from './plugin.ts';
 import { program } from './programs.ts';
@@ -25,7 +26,7 @@ const listSyntaxErrors = (code: string): Linter.LintMessage[] =>
     .verify(code, [PARSER], { filename: FILE })
     .filter(({ fatal }) => fatal);
 
-const RUNS = process.env.FULL ? { numRuns: 300 } : { numRuns: 10, seed: Number(process.env.SEED ?? 1) };
+const RUNS = IS_DEEP ? { numRuns: 300 } : { numRuns: 10, seed: Number(process.env.SEED ?? 1) };
 /** Only stops a hanging test. A program takes about a second on an idle core. */
 const timeout = 600_000 + RUNS.numRuns * 3_000;
 

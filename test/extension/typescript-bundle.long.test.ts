@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { parseTypeScript } from '../../extension/src/server/analysis/typescript.ts';
+import { IS_DEEP } from '../support/depth.ts';
 
 type Parse = typeof parseTypeScript;
 
@@ -24,7 +25,7 @@ function read(parse: Parse, text: string, path: string): string {
   }
 }
 
-const FOLDERS = process.env.FULL
+const FOLDERS = IS_DEEP
   ? ['runtime/src', 'eslint-plugin/src', 'extension/src', 'test/eslint-plugin', 'node_modules/@types/node']
   : ['extension/src'];
 

@@ -17,6 +17,7 @@ import type { Redis } from 'ioredis';
 import { InMemoryRedis } from 'lockproof/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { clientKinds, nameOf, type ClientKind, type Connected } from '../support/clients.ts';
+import { IS_DEEP } from '../support/depth.ts';
 import { somebodyOn, type Somebody } from '../support/other-client.ts';
 import {
   servers,
@@ -318,7 +319,7 @@ function contract({
 }
 
 /** On one's own machine, whatever Redis is there will do for the first. */
-const serverNames = process.env.FULL ? (Object.keys(servers) as ServerName[]) : (['Redis 7.0'] as const);
+const serverNames = IS_DEEP ? (Object.keys(servers) as ServerName[]) : (['Redis 7.0'] as const);
 const topologyNames = Object.keys(startTopology) as TopologyName[];
 
 describe.each(serverNames)('%s', (server) => {
@@ -340,7 +341,7 @@ describe.each(serverNames)('%s', (server) => {
   });
 });
 
-if (process.env.FULL) {
+if (IS_DEEP) {
   test.each(serverNames)('%s is what runs under that name', async (server) => {
     const started = await startTopology['one server'](server);
     const redis = started.connect() as Redis;

@@ -4,11 +4,12 @@ import * as fc from 'fast-check';
 import { keepLease, releaseLease, trackLease, type LockLease } from 'lockproof';
 import { InMemoryRedis } from 'lockproof/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { IS_DEEP } from '../support/depth.ts';
 import { hear } from '../support/hear.ts';
 
 const TTL_MS = 30_000;
 const KEYS = ['a', 'b', 'c', 'd'];
-const RUNS = { seed: Number(process.env.SEED ?? 1), numRuns: process.env.FULL ? 20_000 : 1_000 };
+const RUNS = { seed: Number(process.env.SEED ?? 1), numRuns: IS_DEEP ? 20_000 : 1_000 };
 
 interface Caller {
   /** Whether it calls `keepLease`. */

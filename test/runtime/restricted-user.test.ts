@@ -6,6 +6,7 @@ import { createLocks } from 'lockproof';
 import { startRedisServer } from 'lockproof/testing';
 import { createClient } from 'redis';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { IS_DEEP } from '../support/depth.ts';
 import { ownRedis } from '../support/redis.ts';
 import { servers, type ServerName } from '../support/topologies.ts';
 import { until } from '../support/until.ts';
@@ -33,7 +34,7 @@ async function connectTo(admin: Redis, url: string, rules: readonly string[]): P
   return client;
 }
 
-const serverNames = process.env.FULL ? (Object.keys(servers) as ServerName[]) : (['Redis 7.0'] as const);
+const serverNames = IS_DEEP ? (Object.keys(servers) as ServerName[]) : (['Redis 7.0'] as const);
 
 describe.each(serverNames)('%s', (name) => {
   test.each([

@@ -1,4 +1,4 @@
-/** Orders the test files so that no core is idle. */
+/** Orders the test files so that no core is idle. Isolated files come first, and slow ones before quick ones. */
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const isSlow = ({ moduleId }: TestSpecification): boolean =>
@@ -18,7 +18,9 @@ export class Sequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
     // The projects stay apart, because Vitest keeps a worker only if the next file can share it.
-    const projects = [...new Set(sorted.map(({ project }) => project))];
+    const projects = this.ctx.projects.toSorted(
+      (a, b) => Number(b.config.isolate) - Number(a.config.isolate),
+    );
     // Without the times of an earlier run, Vitest starts the shortest texts last, and many of those are slow.
     sorted.sort((a, b) => Number(isSlow(b)) - Number(isSlow(a)));
     return projects.flatMap((project) => interleave(sorted.filter((file) => file.project === project)));

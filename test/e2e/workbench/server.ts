@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { IS_DEEP } from '../../support/depth.ts';
 import { STEP_TIMEOUT_MS, poll } from './poll.ts';
 import { QUIET_SETTINGS } from './quiet-settings.ts';
 
@@ -38,7 +39,7 @@ const LANGUAGE_PACKS = {
   },
 };
 
-/** Built-in extensions that would start in each window, and that no test uses. They load only with `FULL=1`. */
+/** Built-in extensions that would start in each window, and that no test uses. They load only in the deep projects. */
 const UNUSED_EXTENSIONS = [
   'configuration-editing',
   'debug-auto-launch',
@@ -86,7 +87,7 @@ export async function startServer(home: string, options: ServerOptions): Promise
     ...bareEnvironment(),
     HOME: folder,
     EXTENSIONS_GALLERY: '{}', // no market-place
-    VSCODE_SKIP_BUILTIN_EXTENSIONS: process.env.FULL ? '' : UNUSED_EXTENSIONS.join(),
+    VSCODE_SKIP_BUILTIN_EXTENSIONS: IS_DEEP ? '' : UNUSED_EXTENSIONS.join(),
   };
 
   const install = options.extensions.flatMap((path) => ['--install-extension', path]);

@@ -3,6 +3,7 @@ import { parse } from 'espree';
 import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import type { Program } from '../../../eslint-plugin/engine/syntax.ts';
+import { IS_DEEP } from '../../support/depth.ts';
 import { program } from './program.ts';
 import { agree, interpret, interpretPaths, startReality, UNKNOWN, type Outcome } from './run-both.ts';
 
@@ -11,7 +12,7 @@ afterAll(reality.stop);
 
 /** Always the same few programs, so that a failure is that of a change; the long run looks for new ones. */
 const SAME = { numRuns: 150, seed: 3 };
-const options = process.env.FULL ? { numRuns: 5_000 } : SAME;
+const options = IS_DEEP ? { numRuns: 5_000 } : SAME;
 
 const OR_NOT_ITERABLE = 'or its return value is not iterable';
 

@@ -1,12 +1,13 @@
 /** The simulated Redis answers as a real one, and keeps the same keys. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { IS_DEEP } from '../../support/depth.ts';
 import { ownRedis } from '../../support/redis.ts';
 import { compared, KEYS, programOf, runForReal, simulate, type Step } from './run-both.ts';
 
 const { redis } = await ownRedis();
 
-const RUNS = process.env.FULL ? { numRuns: 2_000 } : { numRuns: 30, seed: 1 };
+const RUNS = IS_DEEP ? { numRuns: 2_000 } : { numRuns: 30, seed: 1 };
 const LONG = 600_000;
 
 async function expectSame(steps: readonly Step[]): Promise<void> {

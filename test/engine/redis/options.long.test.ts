@@ -8,6 +8,7 @@ import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { clientKinds } from '../../support/clients.ts';
+import { IS_DEEP } from '../../support/depth.ts';
 import { servers } from '../../support/topologies.ts';
 import { compared, KEYS, programOf, runForReal, runInModel, type Step } from './run-both.ts';
 
@@ -26,7 +27,7 @@ const SERVERS = { 'Redis 8': await start('Redis 8'), 'Valkey 9': await start('Va
 type ServerName = keyof typeof SERVERS;
 type Words = readonly (number | string)[];
 
-const RUNS = process.env.FULL ? { numRuns: 2_000 } : { numRuns: 100, seed: 1 };
+const RUNS = IS_DEEP ? { numRuns: 2_000 } : { numRuns: 100, seed: 1 };
 
 const key = fc.constantFrom(...KEYS);
 const value = fc.constantFrom('x', 'y');

@@ -1,12 +1,13 @@
 /** Lock scripts do the same on the simulated Redis as on a real one, whoever holds the lock. */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { IS_DEEP } from '../../support/depth.ts';
 import { ownRedis } from '../../support/redis.ts';
 import { compared, programOf, runForReal, simulate, type Step } from './run-both.ts';
 
 const { redis } = await ownRedis();
 
-const RUNS = process.env.FULL ? { numRuns: 1_000 } : { numRuns: 25, seed: 1 };
+const RUNS = IS_DEEP ? { numRuns: 1_000 } : { numRuns: 25, seed: 1 };
 const LONG = 600_000;
 
 const SCRIPTS = {

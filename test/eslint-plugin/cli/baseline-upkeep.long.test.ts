@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { format } from 'prettier';
 import { describe, expect, test } from 'vitest';
+import { IS_DEEP } from '../../support/depth.ts';
 import { writeImport, writeLock, writeProject } from './baselines/faulty-helpers.ts';
 import { FILE, record } from './baseline-project.ts';
 import { CLIENT, GATE, GATE_IMPORT, inline, USES } from './gate-project.ts';
@@ -285,7 +286,7 @@ test('a merge conflict is named, and ESLint goes on to report the locks', async 
 });
 
 const FIRST_SEED = Number(process.env.SEED ?? 1);
-const SEEDS = Array.from({ length: process.env.FULL ? 12 : 1 }, (_, index) => FIRST_SEED + index);
+const SEEDS = Array.from({ length: IS_DEEP ? 12 : 1 }, (_, index) => FIRST_SEED + index);
 
 test.each(SEEDS)('check and ESLint fail exactly when a racing lock was added (seed %i)', async (seed) => {
   const draws = await fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: 500 });

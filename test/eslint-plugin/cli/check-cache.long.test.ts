@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { IS_DEEP } from '../../support/depth.ts';
 import { anyChange, applyChange, INITIAL_FILES } from '../project/changing-project.ts';
 import { blindLock, CLIENT } from '../project/support.ts';
 import { recordWork } from '../../support/work.ts';
@@ -80,7 +81,7 @@ test.each(['recommended', 'ci'])(
     // Its report has a fix, and edits are not stored.
     expect(warm.stderr).toContain('dock.js');
     const sample = {
-      numRuns: Number(process.env.PROGRAMS ?? (process.env.FULL ? 50 : 2)),
+      numRuns: Number(process.env.PROGRAMS ?? (IS_DEEP ? 50 : 2)),
       seed: Number(process.env.SEED ?? preset.length),
     };
     for (const change of await fc.sample(anyChange, sample)) {

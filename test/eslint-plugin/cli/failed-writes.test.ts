@@ -11,6 +11,7 @@ import {
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { replaceFiles } from '../../../eslint-plugin/src/cli/shared/replace-files.ts';
+import { IS_DEEP } from '../../support/depth.ts';
 import { check, lockproof } from './lockproof.ts';
 import { LINTER, project, WRONG } from './project.ts';
 
@@ -152,7 +153,7 @@ export default [{}];`;
   expect(readFileSync(join(cwd, 'job0.js'), 'utf8')).toBe(WRONG);
 });
 
-test.runIf(process.env.FULL)(
+test.runIf(IS_DEEP)(
   'a heap that fills up during a plan over 300 callers gets that error too',
   async () => {
     const helper = `import { Redis } from 'ioredis';

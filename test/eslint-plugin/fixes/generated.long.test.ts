@@ -3,14 +3,15 @@ import { randomInt } from 'node:crypto';
 import * as fc from 'fast-check';
 import { createClient } from 'redis';
 import { afterAll, describe, expect, test } from 'vitest';
+import { IS_DEEP } from '../../support/depth.ts';
 import { ownRedis } from '../../support/redis.ts';
 import { fixProject, type Files, type Fixed, type FixOptions } from './fix-project.ts';
 import { checkFixes } from './generator/oracle.ts';
 import { traits, writeProject, type Traits } from './generator/programs.ts';
 import { printResult } from './golden/print-result.ts';
 
-const numRuns = Number(process.env.PROGRAMS ?? (process.env.FULL ? 1_000 : 50));
-const seed = Number(process.env.SEED ?? (process.env.FULL ? randomInt(2 ** 31) : 1));
+const numRuns = Number(process.env.PROGRAMS ?? (IS_DEEP ? 1_000 : 50));
+const seed = Number(process.env.SEED ?? (IS_DEEP ? randomInt(2 ** 31) : 1));
 
 const { server, redis: ioredis } = await ownRedis();
 const nodeRedis = await createClient({ url: server.url }).connect();

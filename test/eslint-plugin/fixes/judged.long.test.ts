@@ -5,6 +5,7 @@
 import { randomInt } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { IS_DEEP } from '../../support/depth.ts';
 import { ownRedis } from '../../support/redis.ts';
 import { fixProject, type Files, type Fixed } from './fix-project.ts';
 import { printResult } from './golden/print-result.ts';
@@ -15,8 +16,8 @@ import { listDifferences } from './judge/scenarios.ts';
 /** Each trap in turn, and further programs without one, so that many fixes are safe. */
 const ROUND = [...TRAP_NAMES, ...Array<'none'>(8).fill('none')];
 
-const size = Number(process.env.PROGRAMS ?? (process.env.FULL ? 600 : ROUND.length));
-const seed = Number(process.env.SEED ?? (process.env.FULL ? randomInt(2 ** 31) : 1));
+const size = Number(process.env.PROGRAMS ?? (IS_DEEP ? 600 : ROUND.length));
+const seed = Number(process.env.SEED ?? (IS_DEEP ? randomInt(2 ** 31) : 1));
 
 const { server, redis } = await ownRedis();
 

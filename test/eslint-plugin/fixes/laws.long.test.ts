@@ -1,6 +1,6 @@
 /**
  * A fix is whole, and depends on the source alone. Golden cases and generated programs are fixed by `check`, with and
- * without stored results, and in both orders of their files. `SHARE=1` takes all golden cases, and `SEED=2` takes others.
+ * without stored results, and in both orders of their files. `npm run test:deep` takes all golden cases, and `SEED=2` takes others.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { createProject, type Finding, type Lock, type Project } from 'eslint-plu
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED } from '../../../scripts/quality/draw.ts';
+import { IS_DEEP } from '../../support/depth.ts';
 import { isInShare } from '../../support/share.ts';
 import { setUp } from '../project/support.ts';
 import { isScript, manifest, type Files } from './fix-project.ts';
@@ -23,7 +24,7 @@ const golden = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
   .map(([name, text]) => [name, readCase(text).files] as const);
 
 const generated = (
-  await fc.sample(fc.noBias(traits), { numRuns: process.env.FULL ? 200 : 3, seed: Number(SEED) })
+  await fc.sample(fc.noBias(traits), { numRuns: IS_DEEP ? 200 : 3, seed: Number(SEED) })
 ).map((chosen) => [JSON.stringify(chosen), writeProject(chosen)] as const);
 
 function open(given: Files) {

@@ -1,6 +1,6 @@
 /**
  * One `eslint --fix` leaves each lock untouched or as `check --fix` does, however ESLint is run. The projects are a seeded sample of the
- * golden cases. `SHARE=1` takes all of them, and `SEED=2` takes others.
+ * golden cases. `npm run test:deep` takes all of them, and `SEED=2` takes others.
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

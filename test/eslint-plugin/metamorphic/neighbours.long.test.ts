@@ -1,4 +1,4 @@
-/** A lock gets the same fix beside other locks as it gets alone, however its handler is registered. `SHARE=1` runs all combinations. */
+/** A lock gets the same fix beside other locks as it gets alone, however its handler is registered. `npm run test:deep` runs all combinations. */
 import { expect, test } from 'vitest';
 import { isInShare } from '../../support/share.ts';
 import { fixProject, manifest } from '../fixes/fix-project.ts';

@@ -2,6 +2,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { IS_DEEP } from '../../support/depth.ts';
 import { lint } from '../lint.ts';
 import type { Files } from './judge.ts';
 import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.ts';
@@ -46,7 +47,7 @@ describe('the work grows at most quadratically', () => {
     });
     await fc.assert(grows, {
       endOnFailure: true,
-      ...(process.env.FULL ? { numRuns: 20 } : { numRuns: 1, seed: 1 }),
+      ...(IS_DEEP ? { numRuns: 20 } : { numRuns: 1, seed: 1 }),
     });
   });
 });

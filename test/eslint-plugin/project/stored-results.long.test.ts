@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { createProject, type Project, type ProjectOptions } from 'eslint-plugin-lockproof/project';
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { IS_DEEP } from '../../support/depth.ts';
 import { untilFileClockTicks } from '../../support/file-clock.ts';
 import { recordWork, sumWork } from '../../support/work.ts';
 import { CHANGED_DECLARATIONS } from './changed-declarations.ts';
@@ -85,7 +86,7 @@ test.each([
       }
     }),
     {
-      numRuns: Number(process.env.PROGRAMS ?? (process.env.FULL ? 50 : 2)),
+      numRuns: Number(process.env.PROGRAMS ?? (IS_DEEP ? 50 : 2)),
       seed: Number(process.env.SEED ?? 1),
       endOnFailure: true,
     },

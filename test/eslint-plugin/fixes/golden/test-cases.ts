@@ -85,8 +85,8 @@ async function testCase(name: string, changed: Map<string, Versions>): Promise<v
   await expect(input + result).toMatchFileSnapshot(path);
 
   if (!fixed.found.some((finding) => isScript(finding.path))) return;
-  // The second run doubles the time, so only the long tests make it, for a sample.
-  if (!(process.env.LONG ?? process.env.FULL) || !isInShare(0.05, 'renamed', name)) return;
+  // The second run doubles the time, so only a sample makes it.
+  if (!isInShare(0.05, 'renamed', name)) return;
   const renamed = Object.fromEntries(
     Object.entries(files).map(([file, text]) => [
       file,

@@ -1,5 +1,5 @@
 /**
- * The laws of a baseline, for a drawn fault, release, part of the project and broken file. `LONG=1` draws more cases, `SHARE=1` takes
+ * The laws of a baseline, for a drawn fault, release, part of the project and broken file. `npm run test:deep` takes
  * each fault with each release, and `SEED=2` makes other choices.
  */
 import { expect, test } from 'vitest';
@@ -45,9 +45,7 @@ function pick<T>(items: readonly T[], ...labels: string[]): T {
 const faults = Object.keys(FAULTS) as Fault[];
 const CASES = RELEASES.flatMap((release) =>
   faults
-    .filter(
-      (fault) => fault === pick(faults, release) || isInShare(process.env.LONG ? 0.1 : 0, release, fault),
-    )
+    .filter((fault) => fault === pick(faults, release) || isInShare(0.1, release, fault))
     .map((fault) => [release, fault] as const),
 );
 
