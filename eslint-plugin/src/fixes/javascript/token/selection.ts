@@ -5,6 +5,7 @@ import { followsFromKey } from '../../../project/description/uses/key-operands.t
 import type { LockDescription } from '../../../project/description/lock.ts';
 import {
   chainOf,
+  evaluateAt,
   holdsOnEveryPath,
   isAcquire,
   isPaired,
@@ -35,7 +36,9 @@ import { nodesIn } from '../../../semantic/sources.ts';
 import { closureOf } from '../../../support/groups.ts';
 import type { Node } from '../../../support/types.ts';
 import { hasTextValue } from '../command/stored-value.ts';
+import { evaluateString } from '../../../semantic/strings/evaluate.ts';
 import { readsClockOrChance } from '../../../semantic/strings/generated.ts';
+import { makesRandomId } from './plan.ts';
 import type { SelectedRequest } from './requests.ts';
 
 export interface SelectedLock extends LockDescription {
@@ -154,6 +157,7 @@ function roleOutsideFix(use: JavaScriptUse, all: readonly Site[], changed: reado
   const isServed = holdsOnEveryPath(site, ({ partners }) => partners.length > 0 || null);
   if (isAcquire(site) || isServed || confirmsOtherAcquire(site, all, changed)) return 'testExists';
   if (mayAdoptLock(use, all)) return 'unknown';
+  if (comparesOwnId(site, changed)) return 'testExists';
   return use.value ? 'readValue' : 'forceRelease';
 }
 
@@ -176,6 +180,28 @@ const confirmsOtherAcquire = (site: Site, all: readonly Site[], changed: readonl
       expectsStoredValue(site, other),
   ) &&
   changed.filter(isAcquire).every(({ use }) => use.value && nodesIn(use.value).some(readsClockOrChance));
+
+/**
+ * True if each request compares a random id that it has made itself, while the changed acquires make their own value. The two were
+ * never equal. An earlier fix of another lock leaves such a release where a blind one was, which must not stop this fix.
+ */
+function comparesOwnId(site: Site, changed: readonly Site[]): boolean {
+  const { value } = site.use;
+  const acquires = changed.filter(isAcquire);
+  const makesValue = ({ use }: Site): boolean =>
+    !!use.value &&
+    evaluateString(use.value).every((part) => 'text' in part || nodesIn(part.node).some(readsClockOrChance));
+  if (!value || !acquires.every(makesValue)) return false;
+  const acquirers = listAcquiring(acquires).map(({ call }) => functionOf(call));
+  return holdsOnEveryPath(site, (caller) => {
+    const request = functionOf(caller.call);
+    if (!request || acquirers.includes(request)) return false;
+    return (
+      evaluateAt(caller, value).some(({ node }) => makesRandomId(node) && functionOf(node) === request) ||
+      null
+    );
+  });
+}
 
 /** A refused request that extends the key and goes on to the release has taken the lock over, without its token. */
 const mayAdoptLock = ({ role, call }: JavaScriptUse, all: readonly Site[]): boolean =>
