@@ -28,6 +28,24 @@ const PROJECT_PARTS = [
   'records',
 ];
 
+/** The parts of `src/fixes/`, in the same order: the planner calls the writers, whose drafts name the texts. */
+const FIXES_PARTS = [
+  'index',
+  'race',
+  'affected-locks',
+  'repairs',
+  'plan',
+  'tree-sitter',
+  'javascript',
+  'request',
+  'draft',
+  'format',
+  'manifest',
+  'runtime-offer',
+  'result',
+  'texts',
+];
+
 /** The folders of `src/fixes/javascript/`, in the same order. The files beside them may import any. */
 const FIXER_PARTS = [
   'half',
@@ -47,8 +65,26 @@ const FIXER_PARTS = [
 
 const FIXER = '^eslint-plugin/src/fixes/javascript/';
 const inFixerParts = (names) => `${FIXER}(${names.join('|')})/`;
-const inProjectParts = (names) => `^eslint-plugin/src/project/(${names.join('|')})(/|[.]ts$)`;
 const inFolders = (names) => `^eslint-plugin/src/(${names.join('|')})/`;
+
+/** Each part of a layer is a folder or a file, and imports only the parts after it. */
+function orderParts(layer, parts) {
+  const inParts = (names) => `^eslint-plugin/src/${layer}/(${names.join('|')})(/|[.]ts$)`;
+  return [
+    ...parts.map((part, index) => ({
+      name: `${layer}-${part}-imports-higher-part`,
+      severity: 'error',
+      from: { path: inParts([part]) },
+      to: { path: inFolders([layer]), pathNot: inParts(parts.slice(index)) },
+    })),
+    {
+      name: `file-is-in-no-${layer}-part`,
+      severity: 'error',
+      from: { path: inFolders([layer]), pathNot: inParts(parts) },
+      to: {},
+    },
+  ];
+}
 
 module.exports = {
   forbidden: [
@@ -71,18 +107,8 @@ module.exports = {
       from: { path: inFolders(['cli/shared']) },
       to: { pathNot: inFolders(['cli/shared', 'support']) },
     },
-    ...PROJECT_PARTS.map((part, index) => ({
-      name: `project-${part}-imports-higher-part`,
-      severity: 'error',
-      from: { path: inProjectParts([part]) },
-      to: { path: inFolders(['project']), pathNot: inProjectParts(PROJECT_PARTS.slice(index)) },
-    })),
-    {
-      name: 'file-is-in-no-project-part',
-      severity: 'error',
-      from: { path: inFolders(['project']), pathNot: inProjectParts(PROJECT_PARTS) },
-      to: {},
-    },
+    ...orderParts('project', PROJECT_PARTS),
+    ...orderParts('fixes', FIXES_PARTS),
     ...FIXER_PARTS.map((part, index) => ({
       name: `fixer-${part}-imports-higher-part`,
       severity: 'error',

@@ -2,7 +2,7 @@
  * Lists what stands between a finding and a safe fix. The planner stops at an attempt's first obstacle, so each use of the key, each
  * command and the tests are also judged by themselves. What only a run of the fixed code would show stays unknown until there is a draft.
  */
-import { describeChange } from '../../eslint-plugin/src/fixes/changes.ts';
+import { describeChange } from '../../eslint-plugin/src/fixes/texts/changes.ts';
 import type { FixRequest } from '../../eslint-plugin/src/fixes/index.ts';
 import { matchCommand } from '../../eslint-plugin/src/fixes/javascript/command/match/command.ts';
 import { stringRef } from '../../eslint-plugin/src/fixes/javascript/command/token-ref.ts';
@@ -12,15 +12,15 @@ import { findTestDoubts } from '../../eslint-plugin/src/fixes/javascript/tests/i
 import { selectLock } from '../../eslint-plugin/src/fixes/javascript/token/selection.ts';
 import { keepsCommand } from '../../eslint-plugin/src/fixes/javascript/token/write.ts';
 import { assessDraft } from '../../eslint-plugin/src/fixes/plan/assess.ts';
-import { withPlanBudget } from '../../eslint-plugin/src/fixes/plan/budget.ts';
-import { weighUses } from '../../eslint-plugin/src/fixes/plan/concerns.ts';
+import { withPlanBudget } from '../../eslint-plugin/src/fixes/draft/budget.ts';
+import { weighUses } from '../../eslint-plugin/src/fixes/draft/concerns.ts';
 import {
   catchObstacle,
   Obstacle,
   type Caveat,
   type Draft,
-} from '../../eslint-plugin/src/fixes/plan/draft.ts';
-import { REASONS } from '../../eslint-plugin/src/fixes/reasons.ts';
+} from '../../eslint-plugin/src/fixes/draft/index.ts';
+import { REASONS } from '../../eslint-plugin/src/fixes/texts/reasons.ts';
 import { descriptionOf } from '../../eslint-plugin/src/project/description/lock.ts';
 import { PROJECT } from '../../eslint-plugin/src/semantic/reach.ts';
 import type { Span } from '../../eslint-plugin/src/support/types.ts';

@@ -3,7 +3,7 @@ import type { Linter } from 'eslint';
 import { expect, test } from 'vitest';
 import { messagesOf } from './pages/lint-block.ts';
 import { readExamples, type Block } from './pages/page.ts';
-import { SUGGESTIONS } from '../../eslint-plugin/src/fixes/titles.ts';
+import { SUGGESTIONS } from '../../eslint-plugin/src/fixes/texts/titles.ts';
 import { plugin } from './plugin.ts';
 
 const inLanguage = (block: Block, language: string): Block => ({

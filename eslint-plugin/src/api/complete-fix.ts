@@ -3,9 +3,9 @@
  * make the token required. Editors and previews need the end of those steps, so they run the loop of `check --fix` on the findings of
  * one defect, and join its steps into one rewrite.
  */
-import { CHANGES } from '../fixes/changes.ts';
+import { CHANGES } from '../fixes/texts/changes.ts';
 import { editBetween } from '../fixes/format.ts';
-import { mapRange } from '../fixes/plan/apply.ts';
+import { mapRange } from '../fixes/draft/apply.ts';
 import type { FileChange, Fix, Rewrite } from '../fixes/result.ts';
 import type { Finding } from '../project/records/index.ts';
 import { distinct, groupBy } from '../support/groups.ts';

@@ -1,6 +1,6 @@
 /** Applies fixes in memory. Each is planned and verified on the result of all earlier ones that it may depend on. */
 import { areIndependent, chainFixes } from '../fixes/index.ts';
-import { mapRange } from '../fixes/plan/apply.ts';
+import { mapRange } from '../fixes/draft/apply.ts';
 import type { Rewrite } from '../fixes/result.ts';
 import type { FileSummary, Finding } from '../project/records/index.ts';
 import type { Span } from '../support/types.ts';

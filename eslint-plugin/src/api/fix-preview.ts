@@ -1,5 +1,5 @@
 /** A fix in the form that is stored between runs: its edits, without the two texts of each file. */
-import { applyEdits } from '../fixes/plan/apply.ts';
+import { applyEdits } from '../fixes/draft/apply.ts';
 import type { Declined, FileChange, Fix, Rewrite } from '../fixes/result.ts';
 import type { FileStore } from '../workspace/store.ts';
 

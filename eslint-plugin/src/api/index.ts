@@ -13,7 +13,7 @@ export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.t
 export { annotationFor, type Annotation } from '../semantic/syntax/annotations.ts';
 export { findCacheFolder } from '../workspace/cache-file.ts';
 export { canonicalPath } from '../workspace/canonical-path.ts';
-export { mapRange } from '../fixes/plan/apply.ts';
+export { mapRange } from '../fixes/draft/apply.ts';
 export { formatChange } from '../fixes/format.ts';
 export { CONFIG_FILE } from '../workspace/config.ts';
 export { buildConfigSchema, validateSettings } from '../rules/config-schema.ts';

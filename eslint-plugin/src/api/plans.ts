@@ -3,7 +3,7 @@ import { tracked } from 'lockproof-engine/caches';
 import { markRead } from 'lockproof-engine/reads';
 import { declineUnplanned, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.ts';
 import { findRacingRequest, findTokenFinding } from '../fixes/plan/lock-requests.ts';
-import { REASONS } from '../fixes/reasons.ts';
+import { REASONS } from '../fixes/texts/reasons.ts';
 import type { Declined, Fix } from '../fixes/result.ts';
 import type { Finding } from '../project/records/index.ts';
 import { respectDisableComments } from '../rules/disabled-code.ts';

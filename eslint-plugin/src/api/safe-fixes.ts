@@ -2,8 +2,8 @@
  * Applies safe fixes, and takes back each one whose result has a new finding. A plan verifies only the runs that it knows to go through
  * its edits, so this analyses the result as the next check will. Only the end counts, because a step may leave a finding for the next.
  */
-import { CHANGES } from '../fixes/changes.ts';
-import { isWithin, mapRange, placeEdits } from '../fixes/plan/apply.ts';
+import { CHANGES } from '../fixes/texts/changes.ts';
+import { isWithin, mapRange, placeEdits } from '../fixes/draft/apply.ts';
 import type { FileChange, Fix, Rewrite } from '../fixes/result.ts';
 import type { Finding } from '../project/records/index.ts';
 import { overlaps } from '../support/spans.ts';

@@ -10,7 +10,7 @@ import { asCode, prepend, removeStatement } from '../fixes/javascript/text/edits
 import { exportFromCommonJs, importConstant } from '../fixes/javascript/text/move-constant.ts';
 import { Names } from '../fixes/javascript/text/names.ts';
 import { applyDraft, isGeneratorOutput } from '../fixes/plan/assess.ts';
-import { decline, type DraftEdit } from '../fixes/plan/draft.ts';
+import { decline, type DraftEdit } from '../fixes/draft/index.ts';
 import type { FileChange } from '../fixes/result.ts';
 import { modelOf } from '../project/cache/source-file.ts';
 import { isEsModule, memberOf } from '../semantic/resolution/members.ts';

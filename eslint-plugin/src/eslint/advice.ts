@@ -1,5 +1,5 @@
 /** The last sentence of a message whose finding `eslint --fix` leaves: the command that fixes it, or the repair by hand. */
-import { CHANGES } from '../fixes/changes.ts';
+import { CHANGES } from '../fixes/texts/changes.ts';
 import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.ts';
 import type { Fix } from '../fixes/result.ts';
 import { INSTALL_FOLDER } from '../install-folder.ts';

@@ -1,6 +1,6 @@
 /** Adapts a rule definition to ESLint. */
 import type { Rule } from 'eslint';
-import { SUGGESTIONS } from '../fixes/titles.ts';
+import { SUGGESTIONS } from '../fixes/texts/titles.ts';
 import { optionsSchema } from '../rules/config-schema.ts';
 import { collectOptions, type RuleDefinition } from '../rules/define-rule.ts';
 import { pageOf } from '../support/page.ts';

@@ -8,7 +8,7 @@ import { inFixOrder, MAX_FIXES_PER_FINDING } from '../api/fix-loop.ts';
 import { omitKnown, type PlacedFinding } from '../api/safe-fixes.ts';
 import { editBetween } from '../fixes/format.ts';
 import { areIndependent, chainFixes, findForeignChange, planFix, type PlanOptions } from '../fixes/index.ts';
-import { mapRange } from '../fixes/plan/apply.ts';
+import { mapRange } from '../fixes/draft/apply.ts';
 import { findRacingRequest, findTokenFinding } from '../fixes/plan/lock-requests.ts';
 import type { FixRequest } from '../fixes/request.ts';
 import type { Edit, Fix, Rewrite } from '../fixes/result.ts';

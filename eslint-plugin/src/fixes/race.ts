@@ -7,7 +7,7 @@ import type { RaceStep } from '../locks/race-diagram.ts';
 import type { Span } from '../support/types.ts';
 import { verifiersFor } from './plan/assess.ts';
 import { chooseFix } from './plan/index.ts';
-import { rangeInFixedText } from './plan/verify.ts';
+import { rangeInFixedText } from './draft/verify.ts';
 import type { FixRequest } from './request.ts';
 
 /**

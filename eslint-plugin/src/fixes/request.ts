@@ -3,7 +3,7 @@ import type { FileLock } from '../locks/index.ts';
 import type { OpenFile } from '../project/interfaces.ts';
 import type { Node, Span } from '../support/types.ts';
 import type { Language } from '../frontends/traits.ts';
-import type { Candidate } from './plan/draft.ts';
+import type { Candidate } from './draft/index.ts';
 
 /** A rule's report, as far as a fix depends on it. */
 export interface FixRequest {

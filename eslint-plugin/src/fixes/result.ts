@@ -1,8 +1,8 @@
 /** The result of planning a fix. It is plain data, so it can be sent between threads. */
 import type { Text } from '../support/text.ts';
 import type { Range, Span } from '../support/types.ts';
-import type { Reason } from './reasons.ts';
-import type { Title } from './titles.ts';
+import type { Reason } from './texts/reasons.ts';
+import type { Title } from './texts/titles.ts';
 
 export interface Edit {
   readonly range: Range;

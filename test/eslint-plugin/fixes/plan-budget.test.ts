@@ -1,7 +1,7 @@
 /** Spending a whole budget takes many seconds, so these tests load the unbundled modules, and spend most of it beforehand. */
 import { expect, test } from 'vitest';
 import { createProject } from '../../../eslint-plugin/src/api/index.ts';
-import { chargePlan, withPlanBudget } from '../../../eslint-plugin/src/fixes/plan/budget.ts';
+import { chargePlan, withPlanBudget } from '../../../eslint-plugin/src/fixes/draft/budget.ts';
 import { setUp, WRONG } from '../project/support.ts';
 
 async function planAfter(spentSteps: number) {

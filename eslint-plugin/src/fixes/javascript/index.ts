@@ -3,7 +3,7 @@ import type { OpenFile } from '../../project/interfaces.ts';
 import { isTypeScript, spanOf } from '../../semantic/sources.ts';
 import { groupBy } from '../../support/groups.ts';
 import type { Span } from '../../support/types.ts';
-import { isWithin } from '../plan/apply.ts';
+import { isWithin } from '../draft/apply.ts';
 import {
   addCaveats,
   catchObstacle,
@@ -13,7 +13,7 @@ import {
   type Candidate,
   type Draft,
   type DraftEdit,
-} from '../plan/draft.ts';
+} from '../draft/index.ts';
 import type { FixRequest } from '../request.ts';
 import { cleanUp } from './clean-up/index.ts';
 import { fixerOf } from './fixers.ts';

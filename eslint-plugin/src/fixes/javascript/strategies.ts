@@ -8,7 +8,7 @@ import { lifetimeOf } from '../../project/helpers/token-callers.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
 import { fileOf, spanOf } from '../../semantic/sources.ts';
 import type { Node } from '../../support/types.ts';
-import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.ts';
+import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate } from '../draft/index.ts';
 import type { FixRequest } from '../request.ts';
 import type { Check } from './atomic/checked-value.ts';
 import { findCheck, listCheckFixes, parsesValue } from './atomic/index.ts';

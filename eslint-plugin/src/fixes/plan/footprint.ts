@@ -5,7 +5,7 @@ import { nodesIn } from '../../semantic/sources.ts';
 import { bindingOf } from '../../semantic/syntax/variables.ts';
 import type { Node, SourceCode } from '../../support/types.ts';
 import type { Edit, FileChange, Footprint, Rewrite } from '../result.ts';
-import { applyEdits, isWithin, mapRange, WORD } from './apply.ts';
+import { applyEdits, isWithin, mapRange, WORD } from '../draft/apply.ts';
 
 export function footprintOf(source: SourceCode, { edits }: FileChange): Footprint {
   const functionAt = ({ range }: Edit): Node | undefined => {

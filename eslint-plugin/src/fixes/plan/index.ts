@@ -5,21 +5,28 @@ import { spanOf } from '../../semantic/sources.ts';
 import { getOrInsert } from '../../support/groups.ts';
 import type { Text } from '../../support/text.ts';
 import type { Node, Span } from '../../support/types.ts';
-import { CHANGES } from '../changes.ts';
+import { CHANGES } from '../texts/changes.ts';
 import { fixerOf } from '../javascript/fixers.ts';
 import { listAlternatives, listCandidates } from '../javascript/index.ts';
 import type { StrategyName } from '../javascript/strategies.ts';
-import { REASONS } from '../reasons.ts';
+import { REASONS } from '../texts/reasons.ts';
 import type { FixingLanguage, FixRequest } from '../request.ts';
 import type { Declined, Fix, Rewrite } from '../result.ts';
 import { isRuntimeOffered, withRuntimeOffered } from '../runtime-offer.ts';
 import { assessDraft, declineFix, type Assessment } from './assess.ts';
-import { withOwnPlanBudget, withPlanBudget } from './budget.ts';
-import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.ts';
+import { withOwnPlanBudget, withPlanBudget } from '../draft/budget.ts';
+import {
+  catchObstacle,
+  isDraft,
+  mayBreakCallers,
+  Obstacle,
+  type Candidate,
+  type Draft,
+} from '../draft/index.ts';
 import { expects } from './kinds.ts';
 import { findTokenFinding } from './lock-requests.ts';
 import { findForeignChange } from './one-file.ts';
-import { publishStage } from './stages.ts';
+import { publishStage } from '../draft/stages.ts';
 import { planTokenFirst } from './token-first.ts';
 import { addChange, assessWholeLock, type HasSafeFix } from './whole-lock.ts';
 

@@ -40,9 +40,9 @@ import { SearchTooLarge, spanOf } from '../../semantic/sources.ts';
 import { groupBy } from '../../support/groups.ts';
 import type { Span } from '../../support/types.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
-import { describeChange, isAboutTest, type Change } from '../changes.ts';
-import { tagsOf, type Caveat, type Draft, type Tag } from './draft.ts';
-import { publishStage } from './stages.ts';
+import { describeChange, isAboutTest, type Change } from '../texts/changes.ts';
+import { tagsOf, type Caveat, type Draft, type Tag } from '../draft/index.ts';
+import { publishStage } from '../draft/stages.ts';
 
 interface Context {
   readonly file: OpenFile;

@@ -15,9 +15,9 @@ import { findFile } from '../../semantic/sources.ts';
 import type { Node, Span } from '../../support/types.ts';
 import type { FixRequest } from '../request.ts';
 import type { FileChange } from '../result.ts';
-import { isWithin } from './apply.ts';
-import { Obstacle, type Caveat, type Draft } from './draft.ts';
-import { spanBeforeFix, type Verifiers } from './verify.ts';
+import { isWithin } from '../draft/apply.ts';
+import { Obstacle, type Caveat, type Draft } from '../draft/index.ts';
+import { spanBeforeFix, type Verifiers } from '../draft/verify.ts';
 import { listUserFiles } from '../../project/helpers/uses.ts';
 import { functionsAround } from '../../semantic/syntax/ast.ts';
 

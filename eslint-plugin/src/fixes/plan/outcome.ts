@@ -24,8 +24,8 @@ import {
   unlessDeclined,
   type Caveat,
   type Draft,
-} from './draft.ts';
-import { spanBeforeFix, type Verifiers } from './verify.ts';
+} from '../draft/index.ts';
+import { spanBeforeFix, type Verifiers } from '../draft/verify.ts';
 
 /**
  * A run has to lead from the acquire that stores a new token to each command that expects it. Only for a helper that nothing calls can

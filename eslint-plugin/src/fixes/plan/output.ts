@@ -8,9 +8,9 @@ import { fileOf } from '../../semantic/sources.ts';
 import { closureOf } from '../../support/groups.ts';
 import type { Node } from '../../support/types.ts';
 import type { FixRequest } from '../request.ts';
-import type { Caveat, Draft } from './draft.ts';
+import type { Caveat, Draft } from '../draft/index.ts';
 import { listCallersOf } from './obligations.ts';
-import { spanBeforeFix, type Verifiers } from './verify.ts';
+import { spanBeforeFix, type Verifiers } from '../draft/verify.ts';
 
 type Subject = Pick<FixRequest, 'file' | 'lock'>;
 

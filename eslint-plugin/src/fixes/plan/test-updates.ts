@@ -1,7 +1,7 @@
 /** Adds to a verified draft the edits that keep the project's tests passing. */
 import { groupBy } from '../../support/groups.ts';
-import { normalizeEdits } from './apply.ts';
-import { tag, type Draft } from './draft.ts';
+import { normalizeEdits } from '../draft/apply.ts';
+import { tag, type Draft } from '../draft/index.ts';
 
 /** An update that overlaps other edits is left out, and its caveat stays. */
 export function withTestUpdates(draft: Draft): Draft {

@@ -5,8 +5,8 @@ import type { Node } from '../../support/types.ts';
 import { findFile } from '../../semantic/sources.ts';
 import type { FixRequest } from '../request.ts';
 import type { Fix } from '../result.ts';
-import { CHANGES, type Change } from '../changes.ts';
-import type { Reason } from '../reasons.ts';
+import { CHANGES, type Change } from '../texts/changes.ts';
+import type { Reason } from '../texts/reasons.ts';
 
 /** By the reason for which the renewal is declined. */
 const FIRST_STEPS: Partial<Record<Reason, { readonly defects: readonly Defect[]; readonly change: Change }>> =

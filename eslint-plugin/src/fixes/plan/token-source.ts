@@ -13,8 +13,8 @@ import {
 } from '../../project/description/sites/origins.ts';
 import { spanOf } from '../../semantic/sources.ts';
 import type { FixRequest } from '../request.ts';
-import { decline, type Draft } from './draft.ts';
-import type { Verifiers } from './verify.ts';
+import { decline, type Draft } from '../draft/index.ts';
+import type { Verifiers } from '../draft/verify.ts';
 
 /** @throws {Obstacle} if a release or renewal asks for a token that its acquire keeps to itself */
 export function assertTokenIsObtainable(

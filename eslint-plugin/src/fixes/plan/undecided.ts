@@ -8,8 +8,8 @@ import { isAdvisory } from '../../project/records/texts.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { FixRequest } from '../request.ts';
 import type { FileChange } from '../result.ts';
-import type { Caveat, MovedRequest } from './draft.ts';
-import { spanBeforeFix } from './verify.ts';
+import type { Caveat, MovedRequest } from '../draft/index.ts';
+import { spanBeforeFix } from '../draft/verify.ts';
 
 export function findUndecidedRest(
   { file, lock, branches = [] }: Pick<FixRequest, 'file' | 'lock'> & Partial<Pick<MovedRequest, 'branches'>>,

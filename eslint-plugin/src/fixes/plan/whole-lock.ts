@@ -12,11 +12,11 @@ import { overlaps } from '../../support/spans.ts';
 import type { Text } from '../../support/text.ts';
 import type { Node } from '../../support/types.ts';
 import { basename } from '../../workspace/files.ts';
-import { describeChange, type Change } from '../changes.ts';
+import { describeChange, type Change } from '../texts/changes.ts';
 import type { FixRequest } from '../request.ts';
 import type { Rewrite } from '../result.ts';
 import { withLocation, type Assessment } from './assess.ts';
-import type { Draft } from './draft.ts';
+import type { Draft } from '../draft/index.ts';
 import { listLockRequests, requestOfRun, type LockRequest } from './lock-requests.ts';
 
 /** @param movesAlone true rules out a fix of all callers of the request's helper */

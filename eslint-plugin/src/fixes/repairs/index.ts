@@ -13,7 +13,7 @@ import type { Node } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
 import { languageOfFile } from '../../workspace/languages.ts';
 import { isReleasedLater } from '../javascript/ordering/later-release.ts';
-import type { Reason } from '../reasons.ts';
+import type { Reason } from '../texts/reasons.ts';
 import type { FixRequest } from '../request.ts';
 import { FOREIGN_STYLE } from './quote.ts';
 import { writeDisableComment, type Step, type Subject } from './step.ts';

@@ -6,7 +6,7 @@ import { fileOf, hasNodeOfType, nodesIn, sourceOf, spanOf, textOf } from '../../
 import { statementsIn } from '../../semantic/syntax/statements.ts';
 import { bindingOf, variableNamed, variableNamesIn } from '../../semantic/syntax/variables.ts';
 import type { FunctionNode, Node, Range } from '../../support/types.ts';
-import { applyEdits, normalizeEdits } from '../plan/apply.ts';
+import { applyEdits, normalizeEdits } from '../draft/apply.ts';
 import { giveUp, type Change } from './step.ts';
 
 /** Stands for what only the user knows. */

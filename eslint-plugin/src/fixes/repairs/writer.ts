@@ -8,8 +8,8 @@ import { isScript } from '../../workspace/languages.ts';
 import { nameAt } from '../javascript/import/index.ts';
 import { syntaxOf } from '../javascript/import/syntax.ts';
 import { Names } from '../javascript/text/names.ts';
-import { applyEdits, normalizeEdits } from '../plan/apply.ts';
-import { GLOBALS } from '../plan/verify.ts';
+import { applyEdits, normalizeEdits } from '../draft/apply.ts';
+import { GLOBALS } from '../draft/verify.ts';
 import { giveUp, type Change, type Places, type Step, type Subject } from './step.ts';
 import { insert, rewriteText } from './syntax.ts';
 

@@ -1,7 +1,7 @@
 /** Variables by name. Shadowing is not resolved: callers require a single definition in the whole scope instead. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { childrenOf, contains, field } from '../../frontends/syntax.ts';
-import { Obstacle } from '../plan/draft.ts';
+import { Obstacle } from '../draft/index.ts';
 import type { Dialect, Source } from './dialect.ts';
 import { enclosingFunction, scopeOf, statementOf } from './nodes.ts';
 

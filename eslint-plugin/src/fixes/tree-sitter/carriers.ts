@@ -1,7 +1,7 @@
 /** The carriers `existing` and `local`: the token is available at each release already, or is a new local variable. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { closest, contains, field } from '../../frontends/syntax.ts';
-import type { Caveat } from '../plan/draft.ts';
+import type { Caveat } from '../draft/index.ts';
 import type { Edit } from '../result.ts';
 import {
   assignedValue,

@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { childrenOf, field } from '../../frontends/syntax.ts';
 import type { Range } from '../../support/types.ts';
-import { Obstacle } from '../plan/draft.ts';
+import { Obstacle } from '../draft/index.ts';
 import type { Edit } from '../result.ts';
 import { isInBlock } from './nodes.ts';
 

@@ -2,7 +2,7 @@
 import type { Defect } from 'lockproof-engine';
 import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt } from '../../frontends/syntax.ts';
-import { weighUses } from '../plan/concerns.ts';
+import { weighUses } from '../draft/concerns.ts';
 import {
   catchObstacle,
   Obstacle,
@@ -10,9 +10,9 @@ import {
   type Candidate,
   type Caveat,
   type PreviewDraft,
-} from '../plan/draft.ts';
+} from '../draft/index.ts';
 import type { Edit } from '../result.ts';
-import type { Title } from '../titles.ts';
+import type { Title } from '../texts/titles.ts';
 import { carryExisting, carryInVariable, type CarrierStrategy } from './carriers.ts';
 import { removeDeadVariables } from './dead-code.ts';
 import { hasDefect, obstacleAt, spanOf, type Dialect, type Writer } from './dialect.ts';

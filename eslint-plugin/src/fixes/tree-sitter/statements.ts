@@ -1,7 +1,7 @@
 /** Statement edits that the fixes of single calls share. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt, CALLS, childrenOf, closest, field } from '../../frontends/syntax.ts';
-import { Obstacle, type PreviewDraft } from '../plan/draft.ts';
+import { Obstacle, type PreviewDraft } from '../draft/index.ts';
 import type { Edit } from '../result.ts';
 import { findOperandDefinitions, targetsOf } from './bindings.ts';
 import { obstacleAt, type Command, type Dialect, type LoggingWriter } from './dialect.ts';

@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { pointAt } from '../../project/key-search/mentions.ts';
 import { findTestsOfValue } from '../../project/key-search/value-tests.ts';
-import type { Caveat } from '../plan/draft.ts';
+import type { Caveat } from '../draft/index.ts';
 import type { Source } from './dialect.ts';
 import { isLiteral } from './nodes.ts';
 import { defineFact } from '../../workspace/text-facts.ts';

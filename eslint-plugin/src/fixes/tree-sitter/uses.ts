@@ -8,7 +8,7 @@ import type { LockUse, Role } from '../../project/records/index.ts';
 import { distinct } from '../../support/groups.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { Span } from '../../support/types.ts';
-import { Obstacle } from '../plan/draft.ts';
+import { Obstacle } from '../draft/index.ts';
 import { assignedValue, binderOf, findDefinitions, findOperandDefinitions } from './bindings.ts';
 import { obstacleAt, spanOf, type Command, type Dialect, type Source } from './dialect.ts';
 import { nameOf, scopeOf, statementOf } from './nodes.ts';

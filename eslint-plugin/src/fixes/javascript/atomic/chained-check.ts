@@ -15,7 +15,7 @@ import { chainedCall } from '../../../semantic/syntax/functions.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { isReassigned, readsOfName, variablesIn } from '../../../semantic/syntax/variables.ts';
 import type { FunctionNode, Node } from '../../../support/types.ts';
-import { tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { tag, type Draft, type DraftEdit } from '../../draft/index.ts';
 import { matchCommand } from '../command/match/command.ts';
 import { hasTextValue } from '../command/stored-value.ts';
 import { existingRef } from '../command/token-ref.ts';

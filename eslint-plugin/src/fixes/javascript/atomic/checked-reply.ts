@@ -40,7 +40,7 @@ import {
   writesOf,
 } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { decline, tag } from '../../plan/draft.ts';
+import { decline, tag } from '../../draft/index.ts';
 import { channelOfClient } from '../command/channel.ts';
 import { stringRef, type TokenRef } from '../command/token-ref.ts';
 import { insertBefore, replaceRange, withParentheses } from '../text/edits.ts';

@@ -37,7 +37,7 @@ import { logCallAround } from '../../../semantic/flow/trace.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
-import { decline } from '../../plan/draft.ts';
+import { decline } from '../../draft/index.ts';
 import { channelOf, channelOfClient } from '../command/channel.ts';
 import { mayConvertText, repliesWithText } from '../command/custom-client.ts';
 import { listOtherTargets } from '../wrapper/implementations.ts';

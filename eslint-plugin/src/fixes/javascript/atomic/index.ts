@@ -39,7 +39,7 @@ import {
   type Candidate,
   type Draft,
   type DraftEdit,
-} from '../../plan/draft.ts';
+} from '../../draft/index.ts';
 import { makeAtomic } from '../command/make-atomic.ts';
 import { isReachedIfRefused } from '../command/match/held.ts';
 import { findConcurrentUpdate, listWritesBetween } from '../../../project/description/uses/value-updates.ts';

@@ -18,7 +18,7 @@ import { statementOf } from '../../../semantic/syntax/statements.ts';
 import { soleValueOf } from '../../../semantic/resolution/values.ts';
 import { isReassigned, variableNamed, variablesIn } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { tag } from '../../plan/draft.ts';
+import { tag } from '../../draft/index.ts';
 import { channelOfClient } from '../command/channel.ts';
 import { findClientBehind } from '../command/client.ts';
 import { mayConvertText } from '../command/custom-client.ts';

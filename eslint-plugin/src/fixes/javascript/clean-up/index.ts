@@ -11,7 +11,7 @@ import { functionOf, isClass } from '../../../semantic/syntax/ast.ts';
 import { asParameter } from '../../../semantic/syntax/functions.ts';
 import { nodesIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
 import type { Node, Range } from '../../../support/types.ts';
-import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
+import { tag, type DraftEdit, type TaggedEdit } from '../../draft/index.ts';
 import { prepend, replaceRange } from '../text/edits.ts';
 import { findBinding } from './declarations.ts';
 import { findNewReads } from './new-reads.ts';

@@ -3,8 +3,8 @@ import { childrenOf, isFunction } from 'lockproof-engine/syntax';
 import type { OpenFile } from '../../../project/interfaces.ts';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
 import type { Node } from '../../../support/types.ts';
-import { applyEdits, findEditAround, normalizeEdits, oldOffsetOf, placeEdits } from '../../plan/apply.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import { applyEdits, findEditAround, normalizeEdits, oldOffsetOf, placeEdits } from '../../draft/apply.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import type { Edit } from '../../result.ts';
 
 interface NewReads {

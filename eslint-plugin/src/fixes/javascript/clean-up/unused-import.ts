@@ -6,7 +6,7 @@ import { dottedNameOf } from '../../../semantic/resolution/members.ts';
 import { isPure } from '../../../semantic/effects/purity.ts';
 import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.ts';
 import type { Node, TSESTree } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { requireSource, specifierOf } from '../import/syntax.ts';
 import { removeWithComments } from '../text/comments.ts';
 import { replace } from '../text/edits.ts';

@@ -28,7 +28,7 @@ import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { asConstant, bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
 import { dependsOn } from '../../../workspace/packages.ts';
-import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.ts';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../draft/index.ts';
 import { stringLiteral } from '../text/edits.ts';
 import {
   assertSentAlone,

@@ -50,7 +50,7 @@ import { importOf, resolve } from '../../../semantic/resolution/values.ts';
 import { asConstant, bindingOf, variableNamed } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
 import { dependsOn, installedMajor } from '../../../workspace/packages.ts';
-import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.ts';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../draft/index.ts';
 import { operandText } from '../text/edits.ts';
 import { namesSameAt } from '../text/names.ts';
 import { isOfOtherClient, listCustomSettings } from './custom-client.ts';

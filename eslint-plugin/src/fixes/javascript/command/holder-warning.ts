@@ -19,7 +19,7 @@ import { isDropped } from '../../../semantic/flow/reply-uses.ts';
 import { nodesOfType, spanOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import type { Node } from '../../../support/types.ts';
-import { decline, tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { decline, tag, type Draft, type DraftEdit } from '../../draft/index.ts';
 import { findOtherDeclaration } from '../../../project/description/premises/dependents.ts';
 import { prepend, replace } from '../text/edits.ts';
 import { Names } from '../text/names.ts';

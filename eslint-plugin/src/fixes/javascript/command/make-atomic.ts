@@ -13,8 +13,8 @@ import {
   type DraftEdit,
   type Tag,
   type TaggedEdit,
-} from '../../plan/draft.ts';
-import { publishStage } from '../../plan/stages.ts';
+} from '../../draft/index.ts';
+import { publishStage } from '../../draft/stages.ts';
 import { editRange, lines, prepend, replace } from '../text/edits.ts';
 import { matchCommand } from './match/command.ts';
 import type { OtherKeys } from './match/other-keys.ts';

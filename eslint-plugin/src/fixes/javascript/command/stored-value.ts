@@ -22,7 +22,7 @@ import { acceptsString, hasType, includesString, mayHaveType } from '../../../se
 import { resolve } from '../../../semantic/resolution/values.ts';
 import { bindingOf, declaratorOf } from '../../../semantic/syntax/variables.ts';
 import type { Node } from '../../../support/types.ts';
-import { decline } from '../../plan/draft.ts';
+import { decline } from '../../draft/index.ts';
 import { existingRef, stringRef, type TokenRef } from './token-ref.ts';
 
 /** True if the uses store and expect only values that a generated comparison can take as they are. */

@@ -18,7 +18,7 @@ import { replyNode } from '../../../semantic/redis/commands.ts';
 import { functionOf } from '../../../semantic/syntax/ast.ts';
 import { isErrorHandled, resultsOf } from '../../../semantic/syntax/functions.ts';
 import type { Node } from '../../../support/types.ts';
-import { weighUses } from '../../plan/concerns.ts';
+import { weighUses } from '../../draft/concerns.ts';
 import {
   catchObstacle,
   caveatAt,
@@ -27,7 +27,7 @@ import {
   unlessDeclined,
   type Candidate,
   type Draft,
-} from '../../plan/draft.ts';
+} from '../../draft/index.ts';
 import { identifyClient } from '../command/client.ts';
 import { ttlOf } from '../command/operands.ts';
 import { findTestOfError, mayRejectUnhandled } from '../../../project/description/errors.ts';

@@ -20,7 +20,7 @@ import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { mayHaveType } from '../../../semantic/types/infer.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { mayImportRuntime } from '../../manifest.ts';
-import { caveatAt, tag, unlessDeclined, type Draft, type Tag } from '../../plan/draft.ts';
+import { caveatAt, tag, unlessDeclined, type Draft, type Tag } from '../../draft/index.ts';
 import { isRuntimeOffered } from '../../runtime-offer.ts';
 import { matchCommand } from '../command/match/command.ts';
 import { onlyGuardsCommand } from '../command/match/placement.ts';

@@ -21,7 +21,7 @@ import { calleeName, stringValue } from '../../../semantic/syntax/ast.ts';
 import { asParameter } from '../../../semantic/syntax/functions.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { removeWithComments } from '../text/comments.ts';
 
 /** The calls of `defineCommand` that give the client this call's method. */

@@ -11,7 +11,7 @@ import { commandAt, textOf } from '../../../semantic/sources.ts';
 import { asConstant, bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
 import { isOneKey } from '../../../semantic/strings/evaluate.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { tag, type Draft } from '../../plan/draft.ts';
+import { tag, type Draft } from '../../draft/index.ts';
 import { identifyClient } from '../command/client.ts';
 import { unitOfExpire } from '../command/operands.ts';
 import { operandText, replace, replaceRange, withParentheses, writeCall } from '../text/edits.ts';

@@ -9,7 +9,7 @@ import { isTypeScript } from '../../../semantic/sources.ts';
 import { statementOf } from '../../../semantic/syntax/statements.ts';
 import { isReassigned, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { decline } from '../../plan/draft.ts';
+import { decline } from '../../draft/index.ts';
 import { identifyClient } from '../command/client.ts';
 
 export interface BatchReply {

@@ -28,7 +28,7 @@ import {
 import { commandAt, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.ts';
 import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.ts';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.ts';
-import { caveatAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { caveatAt, tag, type Caveat, type Draft, type DraftEdit } from '../../draft/index.ts';
 import { doubtAboutNx, hasSpread, identifyClient } from '../command/client.ts';
 import { namesDeclaredBy } from '../ordering/work.ts';
 import { lines, operandText, prepend, removeStatement, replace, writeCall } from '../text/edits.ts';

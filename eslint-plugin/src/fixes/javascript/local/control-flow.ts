@@ -15,7 +15,7 @@ import { sourceOf, textOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { variableNamed } from '../../../semantic/syntax/variables.ts';
 import type { Node } from '../../../support/types.ts';
-import { tag, type Draft } from '../../plan/draft.ts';
+import { tag, type Draft } from '../../draft/index.ts';
 import { mayLackPromise } from '../command/channel.ts';
 import {
   append,

@@ -24,7 +24,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.t
 import { mayHaveType } from '../../../semantic/types/infer.ts';
 import { bindingOf, isReassigned, variablesIn } from '../../../semantic/syntax/variables.ts';
 import type { Node } from '../../../support/types.ts';
-import { decline, doubtsAt, tag, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { decline, doubtsAt, tag, type Caveat, type Draft, type DraftEdit } from '../../draft/index.ts';
 import { doubtAboutNx, identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.ts';
 import { unitOfExpire } from '../command/operands.ts';
 import { listTriesAround } from '../../../project/description/errors.ts';

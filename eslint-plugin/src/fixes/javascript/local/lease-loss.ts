@@ -12,7 +12,7 @@ import { hasNodeOfType, nodesIn, nodesOfType, spanOf, textOf } from '../../../se
 import { statementOf, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.ts';
 import { asConstant, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression } from '../../../support/types.ts';
-import { decline, Obstacle, tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { decline, Obstacle, tag, type Draft, type DraftEdit } from '../../draft/index.ts';
 import { matchHeldFlag } from '../command/match/held.ts';
 import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.ts';
 import { existingRef } from '../command/token-ref.ts';

@@ -5,7 +5,7 @@ import { calledOn } from '../../../semantic/syntax/ast.ts';
 import { replyNode } from '../../../semantic/redis/commands.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { mayImportRuntime } from '../../manifest.ts';
-import { tag, type Draft } from '../../plan/draft.ts';
+import { tag, type Draft } from '../../draft/index.ts';
 import { isDropped } from '../../../semantic/flow/reply-uses.ts';
 import { fileOf, textOf } from '../../../semantic/sources.ts';
 import { bindingOf } from '../../../semantic/syntax/variables.ts';

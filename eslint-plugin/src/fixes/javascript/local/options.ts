@@ -12,7 +12,7 @@ import { fileOf, textOf } from '../../../semantic/sources.ts';
 import { evaluateKey } from '../../../semantic/strings/evaluate.ts';
 import { hasType } from '../../../semantic/types/infer.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../plan/draft.ts';
+import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../draft/index.ts';
 import { assertDeclaredAsProvided } from '../command/client.ts';
 import { append, replace, replaceRange, stringLiteral } from '../text/edits.ts';
 

@@ -18,7 +18,7 @@ import { listProperties } from '../../../semantic/syntax/inputs.ts';
 import { hasType } from '../../../semantic/types/infer.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { isScript } from '../../../workspace/languages.ts';
-import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../plan/draft.ts';
+import { decline, tag, type Draft, type DraftEdit, type Tag } from '../../draft/index.ts';
 import { assertDeclaredAsProvided } from '../command/client.ts';
 import { replace } from '../text/edits.ts';
 import { replaceArguments } from './options.ts';

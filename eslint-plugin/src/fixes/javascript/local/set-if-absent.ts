@@ -13,7 +13,7 @@ import { commandsIn, textOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { targetsOf } from '../../../semantic/resolution/targets.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { findWrapperDeclaration, findCopy, type WrapperDeclaration } from '../wrapper/declaration.ts';
 import { findDeclaringType, listDeclaredTypes } from '../wrapper/family.ts';
 import { declareCopy } from '../command/write/wrapper.ts';

@@ -3,7 +3,7 @@ import { functionOf, unwrap } from '../../../semantic/syntax/ast.ts';
 import { isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import { resolve } from '../../../semantic/resolution/values.ts';
 import type { Node } from '../../../support/types.ts';
-import { tag, type Candidate } from '../../plan/draft.ts';
+import { tag, type Candidate } from '../../draft/index.ts';
 import type { FixRequest } from '../../request.ts';
 import { isTypeScript, textOf } from '../../../semantic/sources.ts';
 import { mayLackPromise } from '../command/channel.ts';

@@ -21,7 +21,7 @@ import { outcomeAt } from '../../../semantic/flow/reply-uses.ts';
 import { nodesIn, textOf } from '../../../semantic/sources.ts';
 import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../semantic/syntax/statements.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import type { FixRequest } from '../../request.ts';
 import { removeWithComments, removeWithNote } from '../text/comments.ts';
 import {

@@ -3,7 +3,7 @@ import { contains } from 'lockproof-engine/syntax';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.ts';
 import { nextStatement, onlyStatementOf, statementOf } from '../../../semantic/syntax/statements.ts';
 import type { Node, Range, TSESTree } from '../../../support/types.ts';
-import { tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { tag, type Draft, type DraftEdit } from '../../draft/index.ts';
 import type { FixRequest } from '../../request.ts';
 import { namesDeclaredBy } from './work.ts';
 

@@ -5,7 +5,7 @@ import { isPure } from '../../../semantic/effects/purity.ts';
 import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.ts';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
 import type { Node, TSESTree } from '../../../support/types.ts';
-import { tag, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { tag, type Draft, type DraftEdit } from '../../draft/index.ts';
 import type { FixRequest } from '../../request.ts';
 import { startWithComments } from '../import/header.ts';
 import { lines, openBlockAt, replaceRange } from '../text/edits.ts';

@@ -14,7 +14,7 @@ import { PROJECT } from '../../../semantic/reach.ts';
 import { nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.ts';
 import { statementOf, statementsAfter } from '../../../semantic/syntax/statements.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { unlessDeclined } from '../../plan/draft.ts';
+import { unlessDeclined } from '../../draft/index.ts';
 
 /** The names that refer to the variables which these statements declare. */
 export const namesDeclaredBy = (statements: readonly Node[]): Node[] =>

@@ -15,7 +15,7 @@ import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.ts';
 import type { Node } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import {
   declareBefore,
   indent,

@@ -8,7 +8,7 @@ import type { LateWrite, Outline, WorkCall } from '../../../locks/work/outline.t
 import { targetOf } from '../../../semantic/resolution/definitions.ts';
 import { fileOf, spanOf } from '../../../semantic/sources.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
-import { Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.ts';
+import { Obstacle, type Caveat, type DraftEdit } from '../../draft/index.ts';
 import type { Names } from '../text/names.ts';
 import { matchCheckBefore, waitsBetween, writeCheck, type CheckSite } from './check-site.ts';
 import { ErrorPath } from './error-path.ts';

@@ -33,7 +33,7 @@ import { chainedCall } from '../../../semantic/syntax/functions.ts';
 import { FILE } from '../../../semantic/reach.ts';
 import { nodesIn, spanOf } from '../../../semantic/sources.ts';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
-import { catchObstacle, Obstacle } from '../../plan/draft.ts';
+import { catchObstacle, Obstacle } from '../../draft/index.ts';
 import {
   followRejection,
   followThrow,

@@ -17,7 +17,7 @@ import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { findOwnShape, type Shape } from '../../../project/description/shapes.ts';
 import {
   append,

@@ -14,7 +14,7 @@ import {
   type Caveat,
   type Draft,
   type DraftEdit,
-} from '../../plan/draft.ts';
+} from '../../draft/index.ts';
 import type { FixRequest } from '../../request.ts';
 import { Names } from '../text/names.ts';
 import { hasEdits, matchChecks, writeChecks, type Checks } from './checks.ts';

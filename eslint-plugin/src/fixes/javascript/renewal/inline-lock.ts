@@ -9,7 +9,7 @@
 import { contains } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.ts';
 import type { OpenFile } from '../../../project/interfaces.ts';
-import { addCaveats, tag, type Draft } from '../../plan/draft.ts';
+import { addCaveats, tag, type Draft } from '../../draft/index.ts';
 import { mayThrowUnhandled } from '../../../project/description/errors.ts';
 import { mayReplaceClient } from '../tests/index.ts';
 import { removeNotesOfSet } from '../text/comments.ts';

@@ -16,7 +16,7 @@ import { isTypeScript } from '../../../semantic/sources.ts';
 import { firstCommonStatement, statementsIn } from '../../../semantic/syntax/statements.ts';
 import { readsOf } from '../../../semantic/syntax/variables.ts';
 import type { Node } from '../../../support/types.ts';
-import { decline, type Draft, type DraftEdit } from '../../plan/draft.ts';
+import { decline, type Draft, type DraftEdit } from '../../draft/index.ts';
 import { insertBefore, writeCall } from '../text/edits.ts';
 import type { Names } from '../text/names.ts';
 import { findInsertionPlace, insertStatement } from './check-site.ts';

@@ -20,7 +20,7 @@ import { callersOf } from '../../../semantic/resolution/references.ts';
 import { fileOf, isTypeScript } from '../../../semantic/sources.ts';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { findOtherDeclaration, takesAnyCount } from '../../../project/description/premises/dependents.ts';
 import { insertParameter } from '../text/parameters.ts';
 import { insertArgument } from '../text/edits.ts';

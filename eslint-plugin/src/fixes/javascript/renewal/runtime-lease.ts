@@ -15,7 +15,7 @@ import { commandAt, hasNodeOfType } from '../../../semantic/sources.ts';
 import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
 import { isReassigned } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { decline, type DraftEdit } from '../../draft/index.ts';
 import { append, insertIntoList, lines } from '../text/edits.ts';
 import type { Names } from '../text/names.ts';
 import { writeChecks, type Checks } from './checks.ts';

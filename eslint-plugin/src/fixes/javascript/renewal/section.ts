@@ -3,7 +3,7 @@ import { contains } from 'lockproof-engine/syntax';
 import { sourceOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import type { Node } from '../../../support/types.ts';
-import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { decline, type DraftEdit } from '../../draft/index.ts';
 import { startWithComments } from '../import/header.ts';
 import { namesDeclaredBy } from '../ordering/work.ts';
 import { append, block, insertAfter, insertAt, lines } from '../text/edits.ts';

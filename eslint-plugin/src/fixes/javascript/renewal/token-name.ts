@@ -17,7 +17,7 @@ import { isTypeScript, nodesIn } from '../../../semantic/sources.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
 import { bindingOf } from '../../../semantic/syntax/variables.ts';
 import type { FunctionNode, Node } from '../../../support/types.ts';
-import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { decline, type DraftEdit } from '../../draft/index.ts';
 import { findOwnShape, type Shape } from '../../../project/description/shapes.ts';
 import { insertIntoList, operandText } from '../text/edits.ts';
 import type { Names } from '../text/names.ts';

@@ -14,7 +14,7 @@ import { isTrackLeaseCall } from '../../../semantic/redis/runtime-calls.ts';
 import { findFile, hasNodeOfType, nodesIn, textOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import type { Node } from '../../../support/types.ts';
-import { decline, type Caveat, type DraftEdit } from '../../plan/draft.ts';
+import { decline, type Caveat, type DraftEdit } from '../../draft/index.ts';
 import { identifyClient } from '../command/client.ts';
 import { ttlOf } from '../command/operands.ts';
 import { findClientDoubts } from '../tests/index.ts';

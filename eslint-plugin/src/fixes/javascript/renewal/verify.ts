@@ -2,8 +2,8 @@
 import { findRenewalFault, type FixVerifier, type HeldKey } from 'lockproof-engine';
 import { findFile } from '../../../semantic/sources.ts';
 import type { Node } from '../../../support/types.ts';
-import { Obstacle } from '../../plan/draft.ts';
-import { spanBeforeFix } from '../../plan/verify.ts';
+import { Obstacle } from '../../draft/index.ts';
+import { spanBeforeFix } from '../../draft/verify.ts';
 
 /** Null if the fixed lock renews, and a lost lease stops each of the checked writes. */
 export function verifyRenewal(

@@ -17,7 +17,7 @@ import type { CallExpression, FunctionNode, Node } from '../../../support/types.
 import { isObject } from '../../../workspace/json.ts';
 import { manifestsAbove, RUNTIME } from '../../../workspace/manifests.ts';
 import { mayImportRuntime } from '../../manifest.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import {
   append,
   declareBefore,

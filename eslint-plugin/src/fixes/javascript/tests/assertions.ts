@@ -14,7 +14,7 @@ import { constantTextOf, evaluateString } from '../../../semantic/strings/evalua
 import { resolve } from '../../../semantic/resolution/values.ts';
 import { escapeRegExp } from '../../../support/regexp.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import type { Caveat, DraftEdit } from '../../plan/draft.ts';
+import type { Caveat, DraftEdit } from '../../draft/index.ts';
 import { editRange, insertAfter, insertArgument, replace } from '../text/edits.ts';
 import type { ChangedUse, MovedCall } from './change.ts';
 import { expectsOtherConstant } from '../../../project/description/tests/expectations.ts';

@@ -6,7 +6,7 @@ import { foldersAbove } from '../../../workspace/files.ts';
 import type { TextFilter } from '../../../workspace/source-index.ts';
 import { stored } from '../../../workspace/stored.ts';
 import { defineFact, defineFacts, matching } from '../../../workspace/text-facts.ts';
-import type { Caveat } from '../../plan/draft.ts';
+import type { Caveat } from '../../draft/index.ts';
 import { findGeneratedDouble, mocksCrypto } from '../../../project/description/tests/doubles.ts';
 import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.ts';
 import { isUse, sharedFactoryOf } from '../../../project/description/tests/shared-factories.ts';

@@ -10,7 +10,7 @@ import { statementOf } from '../../../semantic/syntax/statements.ts';
 import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { defineFact } from '../../../workspace/text-facts.ts';
-import { addCaveats, caveatAt, isDraft, type Candidate, type Caveat } from '../../plan/draft.ts';
+import { addCaveats, caveatAt, isDraft, type Candidate, type Caveat } from '../../draft/index.ts';
 import { importsRandomToken } from '../text/names.ts';
 import { passesForClient } from './answering.ts';
 import { listArgumentDoubts, listValueDoubts } from './assertions.ts';

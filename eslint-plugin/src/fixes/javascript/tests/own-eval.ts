@@ -9,7 +9,7 @@
 import { propertyName } from 'lockproof-engine/syntax';
 import { fileOf } from '../../../semantic/sources.ts';
 import { mayImportRuntime } from '../../manifest.ts';
-import { unlessDeclined, type DraftEdit } from '../../plan/draft.ts';
+import { unlessDeclined, type DraftEdit } from '../../draft/index.ts';
 import { channelOf, type ArgumentForm } from '../command/channel.ts';
 import { block } from '../text/edits.ts';
 import { hasStore, isOwnerCheckReplayable } from './answering.ts';

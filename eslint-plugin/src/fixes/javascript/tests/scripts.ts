@@ -4,7 +4,7 @@ import { moduleNameOf } from '../../../semantic/resolution/references.ts';
 import { openProgram, projectOf, spanOf } from '../../../semantic/sources.ts';
 import type { Node } from '../../../support/types.ts';
 import { defineFact } from '../../../workspace/text-facts.ts';
-import { caveatAt, type Caveat, type DraftEdit } from '../../plan/draft.ts';
+import { caveatAt, type Caveat, type DraftEdit } from '../../draft/index.ts';
 import {
   isAnswering,
   isAssignedAnswering,

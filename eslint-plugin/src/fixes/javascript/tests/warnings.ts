@@ -2,7 +2,7 @@
 import { isNamedAsLog } from '../../../semantic/effects/logging.ts';
 import { fileOf } from '../../../semantic/sources.ts';
 import type { CallExpression } from '../../../support/types.ts';
-import { caveatAt, type Caveat } from '../../plan/draft.ts';
+import { caveatAt, type Caveat } from '../../draft/index.ts';
 import { examineSuites } from './candidates.ts';
 import { mayRun } from '../../../project/description/tests/runs.ts';
 import {

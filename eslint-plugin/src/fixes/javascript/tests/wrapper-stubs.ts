@@ -9,7 +9,7 @@ import { nameOfType } from '../../../semantic/types/contracts.ts';
 import { isDropped } from '../../../semantic/flow/reply-uses.ts';
 import { fileOf, projectOf, sourceOf, textOf } from '../../../semantic/sources.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { caveatAt, caveatAtStub, type Caveat, type DraftEdit } from '../../plan/draft.ts';
+import { caveatAt, caveatAtStub, type Caveat, type DraftEdit } from '../../draft/index.ts';
 import { findClientText } from '../command/client.ts';
 import { matchOwnRelease } from '../wrapper/own-release.ts';
 import { listDeclaredTypes } from '../wrapper/family.ts';

@@ -4,7 +4,7 @@ import { stringValue } from '../../../semantic/syntax/ast.ts';
 import { nodesIn, sourceOf } from '../../../semantic/sources.ts';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
 import type { Node, Range, TSESTree } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { startWithComments } from '../import/header.ts';
 import { endOfLine } from '../import/text.ts';
 import { insertAt, lines, removeLines, replaceRange } from './edits.ts';

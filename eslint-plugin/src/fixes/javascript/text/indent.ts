@@ -1,11 +1,11 @@
 /** Indents code that other edits change too. */
 import { fileOf, sourceOf } from '../../../semantic/sources.ts';
 import type { Node, Range } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { newlineOf } from '../import/text.ts';
 import { indentRange } from './edits.ts';
 import { layoutOf } from './layout.ts';
-import { isWithin } from '../../plan/apply.ts';
+import { isWithin } from '../../draft/apply.ts';
 
 /** Returns the edits, with one more level for the old and the new lines that start within a range. */
 export function indentWithEdits(container: Node, range: Range, edits: readonly DraftEdit[]): DraftEdit[] {

@@ -3,7 +3,7 @@ import { contains } from 'lockproof-engine/syntax';
 import { dottedNameOf } from '../../../semantic/resolution/members.ts';
 import { nodesByName, sourceOf, type SourceFile } from '../../../semantic/sources.ts';
 import type { Node } from '../../../support/types.ts';
-import { decline, type DraftEdit } from '../../plan/draft.ts';
+import { decline, type DraftEdit } from '../../draft/index.ts';
 import { listBindings } from '../import/bindings.ts';
 import { appendNames } from '../import/list.ts';
 import { specifierOf } from '../import/syntax.ts';

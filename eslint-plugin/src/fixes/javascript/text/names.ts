@@ -11,7 +11,7 @@ import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
 import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.ts';
 import type { Node } from '../../../support/types.ts';
 import { mayImportRuntime } from '../../manifest.ts';
-import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
+import { decline, tag, type Caveat, type DraftEdit, type TaggedEdit } from '../../draft/index.ts';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.ts';
 import { specifierOf } from '../import/syntax.ts';
 import { insertParagraph } from './comments.ts';

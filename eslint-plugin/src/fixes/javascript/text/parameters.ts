@@ -3,7 +3,7 @@ import type { Signature } from '../../../semantic/types/contracts.ts';
 import { parametersOf, patternOf } from '../../../semantic/syntax/functions.ts';
 import { isTypeScript, sourceOf } from '../../../semantic/sources.ts';
 import type { FunctionNode, Node } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { docCommentOf, documentAsRequired } from './comments.ts';
 import { append, insertAt, insertIntoList, prepend, replaceRange } from './edits.ts';
 

@@ -16,7 +16,7 @@ import {
   oldOffsetOf,
   placeEdits,
   type PlacedEdit,
-} from '../../plan/apply.ts';
+} from '../../draft/apply.ts';
 import type { Edit, FileChange } from '../../result.ts';
 import { OF_NEXT_LINE } from '../import/header.ts';
 import { newlineOf } from '../import/text.ts';

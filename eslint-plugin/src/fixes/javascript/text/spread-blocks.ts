@@ -10,7 +10,7 @@ import { tracked } from 'lockproof-engine/caches';
 import { contains } from 'lockproof-engine/syntax';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.ts';
 import type { Node, Range, TSESTree } from '../../../support/types.ts';
-import { tag, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
+import { tag, type DraftEdit, type TaggedEdit } from '../../draft/index.ts';
 import { indent, lines, replaceRange } from './edits.ts';
 import { layoutOf } from './layout.ts';
 

@@ -10,7 +10,7 @@ import { commandAt, fileOf, spanOf } from '../../../semantic/sources.ts';
 import { servesData } from '../../../semantic/strings/passed-keys.ts';
 import { overlaps } from '../../../support/spans.ts';
 import { mayImportRuntime } from '../../manifest.ts';
-import { decline, unlessDeclined } from '../../plan/draft.ts';
+import { decline, unlessDeclined } from '../../draft/index.ts';
 import { identifyClient } from '../command/client.ts';
 import { isRecord } from '../command/stored-value.ts';
 import { findTestOfError, mayRejectUnhandled } from '../../../project/description/errors.ts';

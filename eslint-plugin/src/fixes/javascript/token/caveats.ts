@@ -11,7 +11,7 @@ import { findCallers } from '../../../semantic/resolution/references.ts';
 import { fileOf, projectOf, textOf } from '../../../semantic/sources.ts';
 import { constantTextOf, keyPatternOf } from '../../../semantic/strings/evaluate.ts';
 import type { Node } from '../../../support/types.ts';
-import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.ts';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../draft/index.ts';
 import type { LockChange } from '../tests/change.ts';
 import { findTestDoubts } from '../tests/index.ts';
 import type { TokenPlan } from './plan.ts';

@@ -16,7 +16,7 @@ import { firstCommonStatement } from '../../../semantic/syntax/statements.ts';
 import { implementationsOf } from '../../../semantic/resolution/targets.ts';
 import { asConstant, bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
-import { decline, Obstacle, tag } from '../../plan/draft.ts';
+import { decline, Obstacle, tag } from '../../draft/index.ts';
 import { existingRef } from '../command/token-ref.ts';
 import { declareBefore, lines, prepend } from '../text/edits.ts';
 import { OF_NEXT_LINE } from '../import/header.ts';

@@ -15,7 +15,7 @@ import { functionOf } from '../../../semantic/syntax/ast.ts';
 import { commandAt, fileOf, findFile, spanOf } from '../../../semantic/sources.ts';
 import { implementationsOf } from '../../../semantic/resolution/targets.ts';
 import type { Node } from '../../../support/types.ts';
-import { catchObstacle, decline, Obstacle } from '../../plan/draft.ts';
+import { catchObstacle, decline, Obstacle } from '../../draft/index.ts';
 import { channelOf } from '../command/channel.ts';
 import { readsTypedReply } from '../command/match/in-place.ts';
 

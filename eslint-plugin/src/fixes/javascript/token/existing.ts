@@ -29,7 +29,7 @@ import { isNeverEmpty } from '../../../semantic/strings/generated.ts';
 import { joinToken, TokenPlan, writeToken } from './plan.ts';
 import type { SelectedLock } from './selection.ts';
 import { findSeparator } from './split-readers.ts';
-import { caveatAt, tag } from '../../plan/draft.ts';
+import { caveatAt, tag } from '../../draft/index.ts';
 
 /**
  * @param owner the class, function or module whose instance serves one holder

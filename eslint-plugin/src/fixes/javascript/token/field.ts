@@ -10,7 +10,7 @@ import { isPure } from '../../../semantic/effects/purity.ts';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
 import { bindingOf } from '../../../semantic/syntax/variables.ts';
 import type { ClassNode, Node } from '../../../support/types.ts';
-import { decline, tag, type DraftEdit } from '../../plan/draft.ts';
+import { decline, tag, type DraftEdit } from '../../draft/index.ts';
 import { isRecord } from '../command/stored-value.ts';
 import { stringRef } from '../command/token-ref.ts';
 import { insertAfter, insertBefore, lines } from '../text/edits.ts';

@@ -21,7 +21,7 @@ import type { RedisCommand } from '../../../semantic/redis/commands.ts';
 import { PROJECT, WITH_TESTS } from '../../../semantic/reach.ts';
 import { fileOf, spanOf } from '../../../semantic/sources.ts';
 import type { Node } from '../../../support/types.ts';
-import { weighUses } from '../../plan/concerns.ts';
+import { weighUses } from '../../draft/concerns.ts';
 import {
   addCaveats,
   catchObstacle,
@@ -30,11 +30,11 @@ import {
   Obstacle,
   type Candidate,
   type Draft,
-} from '../../plan/draft.ts';
-import { publishStage } from '../../plan/stages.ts';
+} from '../../draft/index.ts';
+import { publishStage } from '../../draft/stages.ts';
 import type { FixRequest } from '../../request.ts';
 import { isRuntimeOffered } from '../../runtime-offer.ts';
-import type { Title } from '../../titles.ts';
+import type { Title } from '../../texts/titles.ts';
 import { cleanUp } from '../clean-up/index.ts';
 import { identifyClient } from '../command/client.ts';
 import { assertValueFits, isRecord } from '../command/stored-value.ts';

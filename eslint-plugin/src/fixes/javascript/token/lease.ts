@@ -17,7 +17,7 @@ import { isUncalledParameter } from '../../../semantic/resolution/references.ts'
 import { hasType } from '../../../semantic/types/infer.ts';
 import { bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { Node, TSESTree } from '../../../support/types.ts';
-import { tag, type DraftEdit } from '../../plan/draft.ts';
+import { tag, type DraftEdit } from '../../draft/index.ts';
 import { clientText } from '../command/client.ts';
 import { ttlOf } from '../command/operands.ts';
 import { stringRef } from '../command/token-ref.ts';

@@ -23,7 +23,7 @@ import { hasType, mayHaveType } from '../../../semantic/types/infer.ts';
 import { soleValueOf } from '../../../semantic/resolution/values.ts';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { Node, Span } from '../../../support/types.ts';
-import { decline, type Caveat, type Draft, type TaggedEdit } from '../../plan/draft.ts';
+import { decline, type Caveat, type Draft, type TaggedEdit } from '../../draft/index.ts';
 import { convertedBy } from '../command/operands.ts';
 import { findSerialised, isRecord } from '../command/stored-value.ts';
 import type { TokenRef } from '../command/token-ref.ts';

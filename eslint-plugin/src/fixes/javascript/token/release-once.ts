@@ -24,7 +24,7 @@ import { fileOf, sourceOf, textOf } from '../../../semantic/sources.ts';
 import { nextStatement, statementsAfter, statementsIn } from '../../../semantic/syntax/statements.ts';
 import { distinct, groupBy } from '../../../support/groups.ts';
 import type { FunctionNode, Node } from '../../../support/types.ts';
-import { tag, tagsOf, type Draft, type DraftEdit, type TaggedEdit } from '../../plan/draft.ts';
+import { tag, tagsOf, type Draft, type DraftEdit, type TaggedEdit } from '../../draft/index.ts';
 import { removeWithComments } from '../text/comments.ts';
 import {
   asCode,

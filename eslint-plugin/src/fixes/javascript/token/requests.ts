@@ -16,7 +16,7 @@ import { findTokenBranch } from '../../../semantic/redis/optional-token.ts';
 import { PROJECT } from '../../../semantic/reach.ts';
 import { findFile, spanOf } from '../../../semantic/sources.ts';
 import type { Node, Span } from '../../../support/types.ts';
-import { catchObstacle, Obstacle, type MovedRequest } from '../../plan/draft.ts';
+import { catchObstacle, Obstacle, type MovedRequest } from '../../draft/index.ts';
 import type { FixRequest } from '../../request.ts';
 import type { SelectedLock } from './selection.ts';
 import { closureOf, getOrInsert } from '../../../support/groups.ts';

@@ -14,7 +14,7 @@ import { wrapped } from '../../../semantic/syntax/ast.ts';
 import { statementStartingWith } from '../../../semantic/syntax/statements.ts';
 import { isReassigned, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node, Variable } from '../../../support/types.ts';
-import { decline, tag, type DraftEdit } from '../../plan/draft.ts';
+import { decline, tag, type DraftEdit } from '../../draft/index.ts';
 import { insertAfter, lines, prepend, replace, replaceRange } from '../text/edits.ts';
 import type { TokenPlan } from './plan.ts';
 

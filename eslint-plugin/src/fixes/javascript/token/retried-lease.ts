@@ -24,7 +24,7 @@ import { functionOf } from '../../../semantic/syntax/ast.ts';
 import { nextStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
 import { declaratorOf, readsOf, writesOf } from '../../../semantic/syntax/variables.ts';
 import type { Node, Variable } from '../../../support/types.ts';
-import { tag, type DraftEdit } from '../../plan/draft.ts';
+import { tag, type DraftEdit } from '../../draft/index.ts';
 import { stringRef } from '../command/token-ref.ts';
 import { insertBefore, lines, prepend, replace, replaceRange, withParentheses } from '../text/edits.ts';
 import { isReleasedInFinally, matchLeaseTtl, writeTryAcquire } from './lease.ts';

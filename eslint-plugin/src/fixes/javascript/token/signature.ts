@@ -30,8 +30,8 @@ import { listMixedOverrides } from '../../../semantic/resolution/targets.ts';
 import { readsOfName } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, FunctionNode, Node, Program } from '../../../support/types.ts';
 import { isPublished } from '../../../workspace/manifests.ts';
-import { weighReason } from '../../plan/concerns.ts';
-import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../plan/draft.ts';
+import { weighReason } from '../../draft/concerns.ts';
+import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../draft/index.ts';
 import { isPrivate } from '../../../project/description/private-members.ts';
 import { listSignatureUses } from '../tests/assertions.ts';
 import {

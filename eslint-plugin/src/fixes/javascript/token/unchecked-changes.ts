@@ -9,7 +9,7 @@ import type { OpenFile } from '../../../project/interfaces.ts';
 import { spanOf } from '../../../semantic/sources.ts';
 import { overlaps } from '../../../support/spans.ts';
 import type { Node } from '../../../support/types.ts';
-import { addCaveats, caveatAt, unlessDeclined, type Draft } from '../../plan/draft.ts';
+import { addCaveats, caveatAt, unlessDeclined, type Draft } from '../../draft/index.ts';
 
 export function noteUncheckedChanges(file: OpenFile, lock: FileLock, draft: Draft): Draft {
   const use = unlessDeclined(() => findUses(file, lock))?.uses.find(

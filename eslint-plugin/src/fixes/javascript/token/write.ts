@@ -2,7 +2,7 @@
 import { isAcquire, usesAt, type Site } from '../../../project/description/sites/index.ts';
 import { listPrecautions } from '../../../project/description/sites/precautions.ts';
 import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
-import { tag, type Draft, type TaggedEdit } from '../../plan/draft.ts';
+import { tag, type Draft, type TaggedEdit } from '../../draft/index.ts';
 import { makeAtomic } from '../command/make-atomic.ts';
 import type { LockContext } from '../command/match/plain.ts';
 import { asStored } from '../command/stored-value.ts';

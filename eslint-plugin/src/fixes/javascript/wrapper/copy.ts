@@ -11,7 +11,7 @@ import { commandsIn, nodesIn, nodesOfType } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { isSkipped, type StringArgument } from '../../../semantic/flow/string-argument.ts';
 import type { CallExpression, FunctionNode } from '../../../support/types.ts';
-import { decline } from '../../plan/draft.ts';
+import { decline } from '../../draft/index.ts';
 import { findKeysParameter, matchListParameter, type ListParameter } from './one-key.ts';
 import { findWrapperDeclaration, type WrapperDeclaration } from './declaration.ts';
 

@@ -32,7 +32,7 @@ import { targetsOf } from '../../../semantic/resolution/targets.ts';
 import { getOrInsert } from '../../../support/groups.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
 import { isPublished } from '../../../workspace/manifests.ts';
-import { caveatAt, caveatAtStub, decline, type Caveat } from '../../plan/draft.ts';
+import { caveatAt, caveatAtStub, decline, type Caveat } from '../../draft/index.ts';
 import { forwardToMember } from './stub-members.ts';
 import { isMember } from '../../../project/description/tests/stubs.ts';
 import { isOneString, matchKeyArguments, type KeyArgument } from './forwarded-keys.ts';

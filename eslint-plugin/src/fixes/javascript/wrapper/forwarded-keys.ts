@@ -15,7 +15,7 @@ import { hasSpreadArgument, parametersOf, patternOf } from '../../../semantic/sy
 import { bindingOf, variableNamesIn } from '../../../semantic/syntax/variables.ts';
 import { hasType } from '../../../semantic/types/infer.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
-import { decline } from '../../plan/draft.ts';
+import { decline } from '../../draft/index.ts';
 import type { Implementation } from './implementations.ts';
 import { findKeysParameter, findPassedList, matchListParameter, type ListParameter } from './one-key.ts';
 

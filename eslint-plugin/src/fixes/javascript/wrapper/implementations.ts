@@ -22,7 +22,7 @@ import { argumentOfSerialiser } from '../../../semantic/flow/string-argument.ts'
 import { resolve } from '../../../semantic/resolution/values.ts';
 import { targetsOf } from '../../../semantic/resolution/targets.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
-import { caveatAt, decline, type Caveat } from '../../plan/draft.ts';
+import { caveatAt, decline, type Caveat } from '../../draft/index.ts';
 
 export type Implementation = { readonly fn: FunctionNode } & (
   | { readonly kind: 'sends'; readonly command: RedisCommand }

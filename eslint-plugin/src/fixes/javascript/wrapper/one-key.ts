@@ -23,7 +23,7 @@ import { asConstant, bindingOf, isReassigned, readsOf } from '../../../semantic/
 import type { Signature } from '../../../semantic/types/contracts.ts';
 import { hasType, mayHaveType } from '../../../semantic/types/infer.ts';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.ts';
-import { decline } from '../../plan/draft.ts';
+import { decline } from '../../draft/index.ts';
 
 /** A parameter for a list of keys, and what its function does with that list apart from sending it. */
 export interface ListParameter {

@@ -2,7 +2,7 @@
 import { isTypeScript, sourceOf, textOf } from '../../../semantic/sources.ts';
 import { isOptional } from '../../../semantic/syntax/functions.ts';
 import type { CallExpression, TSESTree } from '../../../support/types.ts';
-import type { DraftEdit } from '../../plan/draft.ts';
+import type { DraftEdit } from '../../draft/index.ts';
 import { endOfLine } from '../import/text.ts';
 import { append, block, indent, insertAfter, insertAt, lines, replaceRange } from '../text/edits.ts';
 import type { Member } from '../../../project/description/tests/stubs.ts';

@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { methodOf } from '../../../frontends/go/commands.ts';
 import { resultsOf, type GoFile } from '../../../frontends/go/file.ts';
 import { argumentsOf, closest, contains, field } from '../../../frontends/syntax.ts';
-import { Obstacle, type PreviewDraft } from '../../plan/draft.ts';
+import { Obstacle, type PreviewDraft } from '../../draft/index.ts';
 import { findOperandDefinitions, findReferences, freeName } from '../bindings.ts';
 import { removeDeadVariables } from '../dead-code.ts';
 import { obstacleAt, type Dialect } from '../dialect.ts';

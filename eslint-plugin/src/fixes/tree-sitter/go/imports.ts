@@ -4,7 +4,7 @@ import { readNeighbours } from '../../../frontends/files.ts';
 import { defaultPackageName, type ImportSpec } from '../../../frontends/go/aliases.ts';
 import type { GoFile } from '../../../frontends/go/file.ts';
 import { groupBy } from '../../../support/groups.ts';
-import { Obstacle } from '../../plan/draft.ts';
+import { Obstacle } from '../../draft/index.ts';
 import type { Edit } from '../../result.ts';
 import { findDefinitions, findTopLevel } from '../bindings.ts';
 import type { Source } from '../dialect.ts';

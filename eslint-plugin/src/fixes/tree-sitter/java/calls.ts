@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { clientOf } from '../../../frontends/java/commands.ts';
 import { argumentsOf, callAt, closest, field } from '../../../frontends/syntax.ts';
-import { Obstacle, type Caveat, type PreviewDraft } from '../../plan/draft.ts';
+import { Obstacle, type Caveat, type PreviewDraft } from '../../draft/index.ts';
 import type { Dialect } from '../dialect.ts';
 import { appendItem, indentUnit, replace } from '../edits.ts';
 import { discardingStatement, inSameFunction, methodName } from '../nodes.ts';

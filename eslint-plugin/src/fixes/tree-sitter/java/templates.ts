@@ -1,5 +1,5 @@
 /** The helper method that Java fixes add. It returns the same type as the command that it replaces. */
-import { Obstacle } from '../../plan/draft.ts';
+import { Obstacle } from '../../draft/index.ts';
 import type { Command } from '../dialect.ts';
 import { guardedScript, type HelperTemplate } from '../helpers.ts';
 import { JavaImports } from './imports.ts';

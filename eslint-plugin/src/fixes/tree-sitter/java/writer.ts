@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { isStatic } from '../../../frontends/java/file.ts';
 import { childrenOf, contains, field } from '../../../frontends/syntax.ts';
-import { Obstacle } from '../../plan/draft.ts';
+import { Obstacle } from '../../draft/index.ts';
 import { obstacleAt, type Command, type LoggingWriter, type Source } from '../dialect.ts';
 import { indentUnit, insertAt, reindent } from '../edits.ts';
 import { Helpers } from '../helpers.ts';

@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { valuesOf } from '../../../frontends/python/replies.ts';
 import { argumentsOf, field } from '../../../frontends/syntax.ts';
-import { Obstacle, type Caveat, type PreviewDraft } from '../../plan/draft.ts';
+import { Obstacle, type Caveat, type PreviewDraft } from '../../draft/index.ts';
 import type { Edit } from '../../result.ts';
 import type { Dialect } from '../dialect.ts';
 import { appendItem, indentUnit, insertAt, replace } from '../edits.ts';

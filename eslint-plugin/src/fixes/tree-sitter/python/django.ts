@@ -1,6 +1,6 @@
 /** Django's cache cannot compare and delete, but the django-redis backend has a lock. */
 import { argumentsOf, closest } from '../../../frontends/syntax.ts';
-import type { PreviewDraft } from '../../plan/draft.ts';
+import type { PreviewDraft } from '../../draft/index.ts';
 import { freeName } from '../bindings.ts';
 import { findDeclarationPoint } from '../carriers.ts';
 import type { Dialect, Source } from '../dialect.ts';

@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { STANDARD_MODULE } from '../../../frontends/python/imports.ts';
 import { childrenOf, contains, field } from '../../../frontends/syntax.ts';
-import { Obstacle } from '../../plan/draft.ts';
+import { Obstacle } from '../../draft/index.ts';
 import type { Edit } from '../../result.ts';
 import { binderOf, findReferences } from '../bindings.ts';
 import { insertAt, removeLine, staysInUse } from '../edits.ts';

@@ -8,7 +8,7 @@ import { functionOf } from '../../../../semantic/syntax/ast.ts';
 import { isPresenceAt } from '../../../../semantic/flow/reply-uses.ts';
 import { resolve } from '../../../../semantic/resolution/values.ts';
 import { nodesIn, textOf } from '../../../../semantic/sources.ts';
-import { decline } from '../../../plan/draft.ts';
+import { decline } from '../../../draft/index.ts';
 import { findOwnerSwitch } from '../../../../project/description/sites/owner-switch.ts';
 import type { TokenRef } from '../token-ref.ts';
 import { answersCallback, matchCallback, matchQueued, type ScriptInPlace } from './in-place.ts';

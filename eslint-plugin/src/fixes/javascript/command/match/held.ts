@@ -15,7 +15,7 @@ import { nodesIn, textOf } from '../../../../semantic/sources.ts';
 import { nextStatement, statementOf, statementsIn } from '../../../../semantic/syntax/statements.ts';
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node, TSESTree, Variable } from '../../../../support/types.ts';
-import { decline } from '../../../plan/draft.ts';
+import { decline } from '../../../draft/index.ts';
 import { listTriesAround } from '../../../../project/description/errors.ts';
 import { maySkipCall } from '../../../../project/description/sites/only-releases.ts';
 

@@ -7,7 +7,7 @@ import { execOf, type RedisCommand } from '../../../../semantic/redis/commands.t
 import { isDropped } from '../../../../semantic/flow/reply-uses.ts';
 import { isTypeScript } from '../../../../semantic/sources.ts';
 import type { Node } from '../../../../support/types.ts';
-import { unlessDeclined, type Caveat } from '../../../plan/draft.ts';
+import { unlessDeclined, type Caveat } from '../../../draft/index.ts';
 import { channelOf, channelOfClient, findCallback } from '../channel.ts';
 import { hasSpread, repliesWithBooleans } from '../client.ts';
 import { ttlOf } from '../operands.ts';

@@ -10,7 +10,7 @@ import { evaluateKey, evaluateString } from '../../../../semantic/strings/evalua
 import { functionOf, isCallback, isOptionalChain } from '../../../../semantic/syntax/ast.ts';
 import { statementsIn } from '../../../../semantic/syntax/statements.ts';
 import type { CallExpression, Node } from '../../../../support/types.ts';
-import { decline } from '../../../plan/draft.ts';
+import { decline } from '../../../draft/index.ts';
 import { findCallback } from '../channel.ts';
 import { withEmptyFallback } from '../../../../semantic/flow/reply-uses.ts';
 import { isResultUnread } from './reply.ts';

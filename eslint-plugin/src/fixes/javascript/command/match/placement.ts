@@ -5,7 +5,7 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.t
 import { replyNode } from '../../../../semantic/redis/commands.ts';
 import { isDropped } from '../../../../semantic/flow/reply-uses.ts';
 import type { CallExpression } from '../../../../support/types.ts';
-import { decline, doubtsAt, type Caveat } from '../../../plan/draft.ts';
+import { decline, doubtsAt, type Caveat } from '../../../draft/index.ts';
 import { matchMergedCheck, type MergedCheck } from './check.ts';
 import { matchClaims, type Claims, type Denial } from './claims.ts';
 import { matchKeptCheck, type JoinedCheck, type Refusal } from './kept-check.ts';

@@ -18,7 +18,7 @@ import { constantTextOf } from '../../../../semantic/strings/evaluate.ts';
 import { resolve } from '../../../../semantic/resolution/values.ts';
 import { bindingOf } from '../../../../semantic/syntax/variables.ts';
 import type { Node } from '../../../../support/types.ts';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.ts';
+import { caveatAt, decline, type Caveat } from '../../../draft/index.ts';
 import { testsFlagSetAfter } from './held.ts';
 
 /** @throws {Obstacle} if every successful request would log a lost lease */

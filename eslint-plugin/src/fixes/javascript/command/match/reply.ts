@@ -12,7 +12,7 @@ import { statementOf, statementsIn, statementStartingWith } from '../../../../se
 import { readsOfName } from '../../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../../support/types.ts';
 import { isPublished } from '../../../../workspace/manifests.ts';
-import { decline } from '../../../plan/draft.ts';
+import { decline } from '../../../draft/index.ts';
 import type { CallFacts } from './placement.ts';
 
 /** A read of the reply, with the largest expression that only tests it. */

@@ -15,10 +15,10 @@ import { statementOf, statementStartingWith } from '../../../../semantic/syntax/
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.ts';
 import type { CallExpression, Node } from '../../../../support/types.ts';
 import { mayImportRuntime, supportsRuntime } from '../../../manifest.ts';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.ts';
+import { caveatAt, decline, type Caveat } from '../../../draft/index.ts';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.ts';
 import { clientText } from '../client.ts';
-import type { LuaNote } from '../lua-notes.ts';
+import type { LuaNote } from '../../../texts/lua-notes.ts';
 import { Names } from '../../text/names.ts';
 import { ttlOf, type Ttl } from '../operands.ts';
 import { unquotedTextOf, type TokenRef } from '../token-ref.ts';

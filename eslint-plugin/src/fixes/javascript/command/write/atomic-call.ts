@@ -12,7 +12,7 @@ import { membersOf } from '../../../../semantic/syntax/ast.ts';
 import { statementsIn } from '../../../../semantic/syntax/statements.ts';
 import type { Node } from '../../../../support/types.ts';
 import { hasRuntime } from '../../../manifest.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import {
   append,
   editRange,

@@ -16,7 +16,7 @@ import { widenTest } from '../../../../semantic/flow/reply-uses.ts';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.ts';
 import { onlyStatementOf, statementsIn } from '../../../../semantic/syntax/statements.ts';
 import type { Node } from '../../../../support/types.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { removeWithComments, removeWithNote } from '../../text/comments.ts';
 import {
   append,

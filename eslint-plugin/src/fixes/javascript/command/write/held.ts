@@ -9,7 +9,7 @@
  *       await unlock(key);                     if (isLocked) await unlock(key);
  *     }                                      }
  */
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { insertAfter, insertBefore, underCondition } from '../../text/edits.ts';
 import type { Declaration, Names } from '../../text/names.ts';
 import type { HeldFlag, RefusedCaller } from '../match/held.ts';

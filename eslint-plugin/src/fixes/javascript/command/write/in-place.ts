@@ -4,7 +4,7 @@
  *     batch.del(key);              batch.eval(RELEASE_LOCK_SCRIPT, 1, key, token);
  *     redis.del(key, done);        redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token, done);
  */
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { block, ifStatement, replaceRange, stringLiteral, writeCall } from '../../text/edits.ts';
 import type { ScriptInPlace } from '../match/in-place.ts';
 import { listScriptArguments, type Target } from './atomic-call.ts';

@@ -9,7 +9,7 @@
  *     retry(() => redis.del(key));        retry(() => deleteIfOwner(key, token));
  */
 import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { block, ifStatement, insertAfter, lines, operandText, writeCall } from '../../text/edits.ts';
 import type { Declaration } from '../../text/names.ts';
 import type { LocalHelper } from '../match/local-helper.ts';

@@ -8,7 +8,7 @@ import { chainedCall, resultsOf } from '../../../../semantic/syntax/functions.ts
 import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
 import { statementsIn } from '../../../../semantic/syntax/statements.ts';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.ts';
-import { decline, type DraftEdit } from '../../../plan/draft.ts';
+import { decline, type DraftEdit } from '../../../draft/index.ts';
 import {
   block,
   ifStatement,

@@ -1,7 +1,7 @@
 /** Puts together the rewrite of a plain release or renewal: its call, its reaction to a lost lease, and the code around it. */
 import type { JavaScriptUse } from '../../../../project/description/uses/index.ts';
 import { textOf } from '../../../../semantic/sources.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { removeNotesOfRace, requoteValue } from '../../text/comments.ts';
 import {
   asCode,

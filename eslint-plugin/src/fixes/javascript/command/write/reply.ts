@@ -13,7 +13,7 @@ import { isCondition } from '../../../../semantic/flow/reply-uses.ts';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.ts';
 import { statementsIn } from '../../../../semantic/syntax/statements.ts';
 import type { CallExpression, Node } from '../../../../support/types.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import {
   asCode,
   block,

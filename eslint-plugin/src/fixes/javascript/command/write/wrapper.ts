@@ -11,7 +11,7 @@ import { parametersOf } from '../../../../semantic/syntax/functions.ts';
 import { statementsIn } from '../../../../semantic/syntax/statements.ts';
 import { readsOfName, variableNamed } from '../../../../semantic/syntax/variables.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.ts';
-import { tag, type DraftEdit } from '../../../plan/draft.ts';
+import { tag, type DraftEdit } from '../../../draft/index.ts';
 import { insertParameter } from '../../text/parameters.ts';
 import { removeWithComments } from '../../text/comments.ts';
 import {

@@ -17,7 +17,7 @@ import { activationOf, asParameter, hasSpreadArgument } from '../../../../semant
 import { textOf } from '../../../../semantic/sources.ts';
 import { keyPatternOf } from '../../../../semantic/strings/evaluate.ts';
 import { closureOf } from '../../../../support/groups.ts';
-import { decline, Obstacle } from '../../../plan/draft.ts';
+import { decline, Obstacle } from '../../../draft/index.ts';
 import type { SelectedLock } from '../selection.ts';
 import type { TokenSource } from './match.ts';
 import { findTokenInput, readsOwnerParameter } from './required.ts';

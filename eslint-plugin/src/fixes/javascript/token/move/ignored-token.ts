@@ -12,7 +12,7 @@ import { chainOf, type Site } from '../../../../project/description/sites/index.
 import { hasSpreadArgument, isOptional, parametersOf } from '../../../../semantic/syntax/functions.ts';
 import { bindingOf } from '../../../../semantic/syntax/variables.ts';
 import type { Variable } from '../../../../support/types.ts';
-import { decline } from '../../../plan/draft.ts';
+import { decline } from '../../../draft/index.ts';
 import { takesAnyCount } from '../../../../project/description/premises/dependents.ts';
 import type { Declaration } from '../../text/parameters.ts';
 import type { ExistingInput } from './inputs.ts';

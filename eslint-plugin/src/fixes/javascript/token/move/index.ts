@@ -14,7 +14,7 @@ import { inputOf } from '../../../../semantic/syntax/inputs.ts';
 import { outcomeAt } from '../../../../semantic/flow/reply-uses.ts';
 import { acceptsNull, mayHaveType } from '../../../../semantic/types/infer.ts';
 import { distinct } from '../../../../support/groups.ts';
-import { catchObstacle, caveatAt, decline, Obstacle, type Caveat } from '../../../plan/draft.ts';
+import { catchObstacle, caveatAt, decline, Obstacle, type Caveat } from '../../../draft/index.ts';
 import { hasTextValue } from '../../command/stored-value.ts';
 import { checkSignatures } from '../signature.ts';
 import { isRandomId, isReturned } from '../plan.ts';

@@ -10,7 +10,7 @@ import { argumentFor, type Input } from '../../../../semantic/syntax/inputs.ts';
 import { spanOf } from '../../../../semantic/sources.ts';
 import { groupBy } from '../../../../support/groups.ts';
 import type { FunctionNode, Node, Span } from '../../../../support/types.ts';
-import { decline, type Caveat } from '../../../plan/draft.ts';
+import { decline, type Caveat } from '../../../draft/index.ts';
 import type { RefusedCaller } from '../../command/match/held.ts';
 import type { TokenDeclaration } from '../declaration.ts';
 import { findMarkedInput } from '../tighten/marker.ts';

@@ -21,7 +21,7 @@ import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.ts';
 import { evaluateString } from '../../../../semantic/strings/evaluate.ts';
 import { asConstant, bindingOf, readsOf, variableNamed } from '../../../../semantic/syntax/variables.ts';
 import type { FunctionNode, Node } from '../../../../support/types.ts';
-import { decline } from '../../../plan/draft.ts';
+import { decline } from '../../../draft/index.ts';
 import { existingRef } from '../../command/token-ref.ts';
 import { takesAnyCount } from '../../../../project/description/premises/dependents.ts';
 import { listReads, matchTightening, type Tightening } from '../tighten/match.ts';

@@ -9,7 +9,7 @@ import { parametersOf } from '../../../../semantic/syntax/functions.ts';
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.ts';
 import { resolve } from '../../../../semantic/resolution/values.ts';
 import { nodesIn, textOf } from '../../../../semantic/sources.ts';
-import { caveatAt, type Caveat } from '../../../plan/draft.ts';
+import { caveatAt, type Caveat } from '../../../draft/index.ts';
 import { readsClockOrChance } from '../../../../semantic/strings/generated.ts';
 import type { Step } from './match.ts';
 

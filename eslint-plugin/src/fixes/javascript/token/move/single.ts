@@ -24,7 +24,7 @@ import { resolve } from '../../../../semantic/resolution/values.ts';
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.ts';
 import { distinct } from '../../../../support/groups.ts';
 import type { FunctionNode, Node } from '../../../../support/types.ts';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.ts';
+import { caveatAt, decline, type Caveat } from '../../../draft/index.ts';
 import { matchRefusedCallers } from '../../command/match/held.ts';
 import { findRepeatedRelease } from '../../command/match/repeated-release.ts';
 import { assertTakesToken, isRecord } from '../../command/stored-value.ts';

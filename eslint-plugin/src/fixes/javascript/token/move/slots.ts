@@ -30,7 +30,7 @@ import {
 } from '../../../../semantic/syntax/variables.ts';
 import { hasType } from '../../../../semantic/types/infer.ts';
 import type { Node } from '../../../../support/types.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { isRecord } from '../../command/stored-value.ts';
 import { removeWithComments } from '../../text/comments.ts';
 import { removeAfter, replace } from '../../text/edits.ts';

@@ -16,7 +16,7 @@ import { holderOf, outcomeAt, testsOf, widenTest } from '../../../../semantic/fl
 import { statementStartingWith } from '../../../../semantic/syntax/statements.ts';
 import { bindingOf } from '../../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node, Variable } from '../../../../support/types.ts';
-import { decline } from '../../../plan/draft.ts';
+import { decline } from '../../../draft/index.ts';
 import { matchDeclaration, tokenNamesAt } from '../declaration.ts';
 import type { ResultBinding } from '../result-binding.ts';
 import type { InputFinder } from './inputs.ts';

@@ -12,7 +12,7 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.t
 import { functionOf } from '../../../../semantic/syntax/ast.ts';
 import { statementsIn } from '../../../../semantic/syntax/statements.ts';
 import type { Node, Range, TSESTree } from '../../../../support/types.ts';
-import { tag, tagsOf, type DraftEdit, type TaggedEdit } from '../../../plan/draft.ts';
+import { tag, tagsOf, type DraftEdit, type TaggedEdit } from '../../../draft/index.ts';
 import {
   asCode,
   block,
@@ -23,7 +23,7 @@ import {
   replaceRange,
   replaceStatement,
 } from '../../text/edits.ts';
-import { isWithin } from '../../../plan/apply.ts';
+import { isWithin } from '../../../draft/apply.ts';
 import { namesDeclaredBy } from '../../ordering/work.ts';
 
 /** @param edits those that would rewrite the command for every caller */

@@ -26,7 +26,7 @@ import { annotationOf, namedType } from '../../../../semantic/types/type-annotat
 import { acceptsString } from '../../../../semantic/types/infer.ts';
 import { bindingOf, variableNamed } from '../../../../semantic/syntax/variables.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.ts';
-import { caveatAt, decline, type Caveat } from '../../../plan/draft.ts';
+import { caveatAt, decline, type Caveat } from '../../../draft/index.ts';
 import { mayShiftParameters } from '../signature.ts';
 import { findOtherDeclaration, takesAnyCount } from '../../../../project/description/premises/dependents.ts';
 import { findOwnShape, type Shape } from '../../../../project/description/shapes.ts';

@@ -15,7 +15,7 @@ import { inputOf, isSameInput, type Input } from '../../../../semantic/syntax/in
 import { findPreferredRead } from '../../../../semantic/redis/optional-token.ts';
 import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
 import type { CallExpression, Node } from '../../../../support/types.ts';
-import { tag, type DraftEdit } from '../../../plan/draft.ts';
+import { tag, type DraftEdit } from '../../../draft/index.ts';
 import { existingRef, stringRef, type TokenRef } from '../../command/token-ref.ts';
 import { skipRefusedCallers } from '../../command/write/held.ts';
 import type { Shape } from '../../../../project/description/shapes.ts';

@@ -12,7 +12,7 @@ import { isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.ts'
 import { resolve } from '../../../../semantic/resolution/values.ts';
 import { bindingOf, isReassigned } from '../../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../../support/types.ts';
-import { caveatAt, tag, type Draft } from '../../../plan/draft.ts';
+import { caveatAt, tag, type Draft } from '../../../draft/index.ts';
 import type { FixRequest } from '../../../request.ts';
 import { findUnseenCaller } from '../signature.ts';
 import { findOtherDeclaration } from '../../../../project/description/premises/dependents.ts';

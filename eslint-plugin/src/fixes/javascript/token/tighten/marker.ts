@@ -11,7 +11,7 @@ import { inputOf, type Input } from '../../../../semantic/syntax/inputs.ts';
 import { commandsIn, nodesIn, sourceOf } from '../../../../semantic/sources.ts';
 import { servesData } from '../../../../semantic/strings/passed-keys.ts';
 import type { FunctionNode, Program, TSESTree } from '../../../../support/types.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { declarationOf, dropComments } from '../../text/comments.ts';
 import { insertBefore, removeLines } from '../../text/edits.ts';
 

@@ -10,7 +10,7 @@ import { listCalls, type Search } from '../../../../project/description/sites/ca
 import { isOptional, parametersOf, patternOf } from '../../../../semantic/syntax/functions.ts';
 import { isTypeScript, textOf } from '../../../../semantic/sources.ts';
 import type { CallExpression, Node } from '../../../../support/types.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { ANY_TOKEN, listSignatureUses } from '../../tests/assertions.ts';
 import { listTestsNaming, mayShiftParameters } from '../signature.ts';
 import { insertParameter, moveParameterTag } from '../../text/parameters.ts';

@@ -10,7 +10,7 @@ import type { TokenCheck } from '../../../../project/description/uses/token-chec
 import { parametersOf } from '../../../../semantic/syntax/functions.ts';
 import { sourceOf, textOf } from '../../../../semantic/sources.ts';
 import type { Node } from '../../../../support/types.ts';
-import type { DraftEdit } from '../../../plan/draft.ts';
+import type { DraftEdit } from '../../../draft/index.ts';
 import { removeDefault, removeQuestionMark, requireParameter } from '../../text/parameters.ts';
 import { documentAsRequired, dropComments, removeDocumentedDefault } from '../../text/comments.ts';
 import { removeStatement, replace, replaceRange, unindentRange } from '../../text/edits.ts';

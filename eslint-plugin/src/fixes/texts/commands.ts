@@ -1,5 +1,5 @@
 /** Why a release or renewal cannot be rewritten, and what to review in one that can. */
-import type { Texts } from '../../../../support/text.ts';
+import type { Texts } from '../../support/text.ts';
 
 export const COMMAND_REASONS = {
   consumesKey: {

@@ -1,5 +1,5 @@
 /** The texts of the renewal fix. */
-import type { Texts } from '../../../support/text.ts';
+import type { Texts } from '../../support/text.ts';
 
 /** Why a lock cannot be given a renewing lease. Each is read after "because". */
 export const RENEWAL_REASONS = {

@@ -1,5 +1,5 @@
 /** The titles of fixes. */
-import type { Texts } from '../support/text.ts';
+import type { Texts } from '../../support/text.ts';
 
 /** Titles for an editor's menu. Each key is also a messageId of the rules. */
 export const SUGGESTIONS = {

@@ -4,9 +4,9 @@
  */
 import type { LockUse, UseFact } from '../../project/records/index.ts';
 import type { Span } from '../../support/types.ts';
-import type { Change } from '../changes.ts';
-import type { Reason } from '../reasons.ts';
-import { Obstacle, type Caveat } from './draft.ts';
+import type { Change } from '../texts/changes.ts';
+import type { Reason } from '../texts/reasons.ts';
+import { Obstacle, type Caveat } from './index.ts';
 
 type Weight = 'harmless' | { readonly doubt: Change } | { readonly obstacle: Reason };
 

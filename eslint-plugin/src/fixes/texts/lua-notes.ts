@@ -1,5 +1,5 @@
 /** Why a fix sends Lua through the client, in a project that has the runtime. */
-import type { Text, Texts } from '../../../support/text.ts';
+import type { Text, Texts } from '../../support/text.ts';
 
 const because = (en: string, zh: string): Text => ({
   en: `The fix sends Lua instead of calling lockproof, because ${en}`,

@@ -1,4 +1,4 @@
-/** The doubts that name a missing premise of `kinds.ts`. */
+/** The doubts that name a missing premise of `plan/kinds.ts`. */
 import type { Texts } from '../../support/text.ts';
 
 export const PREMISE_DOUBTS = {

@@ -1,11 +1,11 @@
 /** What an unsafe fix changes, or leaves to a review. */
-import type { Text, Texts } from '../support/text.ts';
-import { LUA_NOTES } from './javascript/command/lua-notes.ts';
-import { COMMAND_CHANGES } from './javascript/command/match/texts.ts';
-import { LONE_ACQUIRE_CHANGES } from './javascript/half/texts.ts';
-import { RENEWAL_CHANGES } from './javascript/renewal/texts.ts';
-import { TEST_CHANGES } from './javascript/tests/texts.ts';
-import { PREMISE_DOUBTS } from './plan/doubts.ts';
+import type { Text, Texts } from '../../support/text.ts';
+import { LUA_NOTES } from './lua-notes.ts';
+import { COMMAND_CHANGES } from './commands.ts';
+import { LONE_ACQUIRE_CHANGES } from './lone-acquire.ts';
+import { RENEWAL_CHANGES } from './renewal.ts';
+import { TEST_CHANGES } from './tests.ts';
+import { PREMISE_DOUBTS } from './premises.ts';
 
 export const CHANGES = {
   ...PREMISE_DOUBTS,

@@ -1,7 +1,7 @@
 /** The reasons for declining a fix. */
-import type { Texts } from '../support/text.ts';
-import { COMMAND_REASONS } from './javascript/command/match/texts.ts';
-import { RENEWAL_REASONS } from './javascript/renewal/texts.ts';
+import type { Texts } from '../../support/text.ts';
+import { COMMAND_REASONS } from './commands.ts';
+import { RENEWAL_REASONS } from './renewal.ts';
 
 /** Each is read after "because". */
 export const REASONS = {

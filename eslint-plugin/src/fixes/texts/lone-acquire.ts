@@ -1,5 +1,5 @@
 /** What to review in the fix of an acquire that has no release. */
-import type { Texts } from '../../../support/text.ts';
+import type { Texts } from '../../support/text.ts';
 
 export const LONE_ACQUIRE_CHANGES = {
   keyNotSpelled: {

@@ -8,9 +8,9 @@ import type { Text } from '../../support/text.ts';
 import type { Node, Span } from '../../support/types.ts';
 import { HeapError } from '../../workspace/errors.ts';
 import type { Edit } from '../result.ts';
-import type { Change } from '../changes.ts';
-import type { Reason } from '../reasons.ts';
-import type { Title } from '../titles.ts';
+import type { Change } from '../texts/changes.ts';
+import type { Reason } from '../texts/reasons.ts';
+import type { Title } from '../texts/titles.ts';
 import { SearchTooLarge, spanOf } from '../../semantic/sources.ts';
 
 export interface DraftEdit extends Edit {

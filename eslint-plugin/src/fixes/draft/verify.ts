@@ -10,7 +10,7 @@ import type { Node, Program, Range, SourceCode, Span } from '../../support/types
 import type { FileChange } from '../result.ts';
 import { isWithin, mapOffsetsBack } from './apply.ts';
 import { chargePlan } from './budget.ts';
-import { Obstacle, type MovedRequest } from './draft.ts';
+import { Obstacle, type MovedRequest } from './index.ts';
 import { withoutOtherLocks } from './other-locks.ts';
 
 export interface Verifiers {

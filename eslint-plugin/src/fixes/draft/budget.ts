@@ -2,7 +2,7 @@
  * The budget of one plan, in interpreter steps of its verifier. Without it, a helper's finding could try a draft for each of hundreds
  * of callers. The analyses of those callers' files have their own budgets and serve all plans, so they do not count.
  */
-import { Obstacle } from './draft.ts';
+import { Obstacle } from './index.ts';
 
 const STEPS_PER_PLAN = 500_000;
 

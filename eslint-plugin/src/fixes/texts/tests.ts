@@ -1,5 +1,5 @@
 /** What a fix says about the tests that it would break, or has updated. */
-import type { Texts } from '../../../support/text.ts';
+import type { Texts } from '../../support/text.ts';
 
 export const TEST_CHANGES = {
   doubleHasEval: {
