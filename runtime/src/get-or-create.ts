@@ -1,4 +1,4 @@
-/** `WeakMap.prototype.getOrInsertComputed`, which Node 20 lacks. Nothing is stored if `create` throws. */
+/** `WeakMap.prototype.getOrInsertComputed`, which Node 24 and edge runtimes lack. Nothing is stored if `create` throws. */
 export function getOrCreate<Key extends object, Value extends object>(
   map: WeakMap<Key, Value>,
   key: Key,

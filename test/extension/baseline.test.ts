@@ -56,8 +56,8 @@ it.each(['0.6.0', 'this version'] as const)(
   'underlines only the new caller of a wrapper that drops its work, with a baseline of %s',
   async (release) => {
     const { folder, open, write } = createWorkspace(server, writeRecorded('droppedWork', release));
-    if (release === 'this version')
-      await check(folder, '--no-eslint-config', '--baseline', FILE, '--update-baseline');
+    const flag = release === 'this version' ? '--update-baseline' : '--prune-baseline';
+    await check(folder, '--no-eslint-config', '--baseline', FILE, flag);
     write('lockproof.config.json', `{ "baseline": "${FILE}" }`);
     write('app/pay.js', writeImport('droppedWork') + writeLock('droppedWork', 'pay'));
     const countProblems = async (file: string) =>

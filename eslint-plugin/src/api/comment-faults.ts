@@ -5,19 +5,15 @@ import { directivesIn } from '../frontends/parse/observed.ts';
 import { LineMap } from '../frontends/parse/lines.ts';
 import { listLockImporters } from '../project/helpers/lock-importers.ts';
 import type { Location } from '../project/records/index.ts';
-import { describeLock } from '../project/verdict/fragments.ts';
 import { listUnfilteredReports, locateCause, type RuleDefinition } from '../rules/define-rule.ts';
 import { readDirectives, type Disable, type Directives } from '../rules/directives.ts';
-import { formerRulesOf } from '../rules/former-rules.ts';
 import { RULE_DEFINITIONS } from '../rules/index.ts';
 import { resolveRule } from '../rules/levels.ts';
 import { RULE_PREFIX } from '../rules/prefix.ts';
 import type { Span } from '../support/types.ts';
 import { attemptOr } from '../workspace/errors.ts';
 import { defineFact } from '../workspace/text-facts.ts';
-import { listFormerReports } from './baseline/former-reports.ts';
 import type { Session } from './session.ts';
-import { listLocks } from './summarize.ts';
 
 export interface CommentFault extends Location {
   readonly kind: 'unknownRule' | 'unused';
@@ -25,9 +21,9 @@ export interface CommentFault extends Location {
   readonly rule: string | null;
 }
 
-/** A place where a comment that names one of the rules has an effect. */
+/** A place where a comment that names the rule has an effect. */
 interface Place extends Span {
-  readonly rules: readonly string[];
+  readonly rule: string;
 }
 
 const MAY_DISABLE = defineFact(
@@ -46,8 +42,9 @@ export function listCommentFaults(session: Session, path: string): CommentFault[
 function findFaults(session: Session, path: string): CommentFault[] {
   const lines = new LineMap(session.model.readCode(path));
   const own = tracked(() => listPlaces(session, path).filter((place) => place.path === path));
+  // A comment at a helper also hides the findings of its callers.
   const fromOthers = tracked(() =>
-    listRelatedFiles(session, path)
+    listLockImporters(session.model, path)
       .flatMap((other) => listPlaces(session, other))
       .filter((place) => place.path === path),
   );
@@ -58,8 +55,8 @@ function findFaults(session: Session, path: string): CommentFault[] {
     const rule = RULE_DEFINITIONS.find((each) => each.name === name);
     if (rule && (resolveRule(rule, session.requestFor(path).rules()).severity ?? 'off') === 'off')
       return false;
-    const isHidden = ({ rules, range }: Place): boolean =>
-      rules.some((each) => each === (name ?? each) && hides(each, range));
+    const isHidden = (place: Place): boolean =>
+      (name === null || name === place.rule) && hides(place.rule, place.range);
     return !own().some(isHidden) && !fromOthers().some(isHidden);
   };
   return (readDirectivesOf(session, path)?.disables ?? []).flatMap((disable) => {
@@ -88,14 +85,6 @@ function readDirectivesOf({ model }: Session, path: string): Directives | null {
   return readDirectives(text, comments);
 }
 
-/** A comment at a helper also hides its callers' findings, and one at a caller hides a finding that has moved to the helper. */
-function listRelatedFiles({ model }: Session, path: string): string[] {
-  const file = model.files.mayContainLock(path) ? model.open(path) : null;
-  const uses = file ? listLocks(file).flatMap((lock) => describeLock(file, lock).uses) : [];
-  const helpers = uses.flatMap(({ callStack }) => callStack).map((call) => call.path);
-  return [...new Set([...helpers, ...listLockImporters(model, path)])].filter((other) => other !== path);
-}
-
 /** Where the analysis of a file looks for comments, in that file or in others. */
 function listPlaces(session: Session, path: string): Place[] {
   const { model } = session;
@@ -105,20 +94,9 @@ function listPlaces(session: Session, path: string): Place[] {
     const layers = [...session.requestFor(path).rules(), readDirectivesOf(session, path)?.rules ?? {}];
     const placesOf = (rule: RuleDefinition): Place[] => {
       const { options } = resolveRule(rule, [...layers, model.workspace.configOf(path).rules]);
-      const reported = listUnfilteredReports(rule, file, options).flatMap((report) =>
-        [{ path, range: report.range }, locateCause(report) ?? [], report.callers ?? []]
-          .flat()
-          .map((span) => ({ ...span, messageId: report.messageId })),
-      );
-      // Here a comment decides whether an old baseline needs an entry.
-      const former = listFormerReports(model, path, RULE_PREFIX + rule.name).filter(({ messageId }) =>
-        Object.hasOwn(rule.messages, messageId),
-      );
-      return [...reported, ...former].map((each) => ({
-        path: each.path,
-        range: each.range,
-        rules: [rule.name, ...formerRulesOf(each.messageId)],
-      }));
+      return listUnfilteredReports(rule, file, options)
+        .flatMap((report) => [{ path, range: report.range }, locateCause(report) ?? []].flat())
+        .map((span) => ({ path: span.path, range: span.range, rule: rule.name }));
     };
     return RULE_DEFINITIONS.flatMap(placesOf);
   });

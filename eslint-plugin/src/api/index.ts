@@ -26,7 +26,7 @@ export {
   readBaseline,
   type Entry as BaselineEntry,
 } from './baseline/format.ts';
-export { subtractBaseline } from './baseline/subtract.ts';
+export { subtractBaseline, type Outdated } from './baseline/subtract.ts';
 export type { CommentFault } from './comment-faults.ts';
 export type { CompletionOptions } from './complete-fix.ts';
 export { compareUrgency, groupDefects, joinByRepair, splitByFault, type Defect } from './defects.ts';

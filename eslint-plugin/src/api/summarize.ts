@@ -54,7 +54,6 @@ import { MAX_FILE_BYTES } from '../project/model.ts';
 import { LineMap } from '../frontends/parse/lines.ts';
 import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records/index.ts';
 import { createGap, OUTCOMES } from '../project/records/texts.ts';
-import { applyFormerRules } from './rule-layers.ts';
 import { wordResult, type StoredFinding, type StoredResult, type Worded } from './wording.ts';
 import { codeOf } from '../frontends/parse/components.ts';
 import { QueryBudgetError } from '../semantic/budget.ts';
@@ -316,8 +315,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Stor
   const other = report.counterpart ?? report.finding?.details?.counterpart;
   const counterpart = other && locate(other);
   const written = quoteFinding(file, { ...report, lock });
-  const moved = report.callers && { formerFiles: [...new Set(report.callers.map(({ path }) => path))] };
-  const named = { ...finding, ...nameLock(file, report), ...(cause && { cause }), ...moved, written };
+  const named = { ...finding, ...nameLock(file, report), ...(cause && { cause }), written };
   if (!lock) return { ...named, race: report.race ?? null };
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
   const origin = report.finding?.origin ?? (file.language ? null : findSwallowingHandler(report));
@@ -380,7 +378,7 @@ function runRules<Kind extends Message>(
     // A lock does not become right because a rule of `recommended` is turned off, so such a rule still runs.
     const isUnselected = layers.some((layer) => layer[rule.name] === UNSELECTED);
     if (isOff && (rule.preset !== 'recommended' || isUnselected)) return [];
-    const reported = run(rule, { ...options, ...configured.options }).map((report) => ({
+    return run(rule, { ...options, ...configured.options }).map((report) => ({
       report,
       finding: {
         ...lines.locate(path, report.range),
@@ -394,15 +392,9 @@ function runRules<Kind extends Message>(
         lockId: null,
         outline: null,
         race: null,
+        ...(isOff && { isRuleOff: true as const }),
       },
-      isDisabled:
-        directives.findDisabledRule(rule.name, report) !== undefined || hasExcludedCause(model, report),
+      isDisabled: isOff || directives.isDisabled(rule.name, report.range) || hasExcludedCause(model, report),
     }));
-    return reported.map((each) => {
-      const [levelled] = isOff ? [] : applyFormerRules(each, layers);
-      return (
-        levelled ?? { ...each, finding: { ...each.finding, isRuleOff: true as const }, isDisabled: true }
-      );
-    });
   }).sort((a, b) => compareLocations(a.finding, b.finding));
 }

@@ -11,7 +11,6 @@ import { LineMap } from '../frontends/parse/lines.ts';
 import { describeLock } from '../project/verdict/fragments.ts';
 import type { Model } from '../project/interfaces.ts';
 import { runRule, type Message, type RuleDefinition } from '../rules/define-rule.ts';
-import { formerRulesOf } from '../rules/former-rules.ts';
 import { RULE_PREFIX } from '../rules/prefix.ts';
 import { distinct, getOrInsert } from '../support/groups.ts';
 import type { Phrase, Texts } from '../support/text.ts';
@@ -103,7 +102,7 @@ export class Baseline {
   #describe(path: string): Findings<BareFinding> {
     const findings = examineFile(this.#model, path, this.#rules).findings.map(({ cause, ...finding }) => ({
       ...finding,
-      ...nameRules(finding.rule, finding.messageId),
+      rule: RULE_PREFIX + finding.rule,
       ...(cause && { cause }),
     }));
     const fragments = this.#model.store('movable', 'fragments', path, () => {
@@ -118,11 +117,6 @@ export class Baseline {
 const idOf = ({ messageId, range }: Pick<Reported, 'messageId' | 'range'>): string =>
   `${messageId} ${range.join()}`;
 
-const nameRules = (rule: string, messageId: string): Pick<BareFinding, 'formerRules' | 'rule'> => ({
-  rule: RULE_PREFIX + rule,
-  formerRules: formerRulesOf(messageId).map((name) => RULE_PREFIX + name),
-});
-
 /** For a `.lua` file, which has neither a model nor locks. */
 export function omitAcceptedInScript(
   { name }: RuleDefinition,
@@ -134,7 +128,7 @@ export function omitAcceptedInScript(
   const findings = messages.map((message) => {
     const { messageId, range } = message;
     const place = lines.locate(path, range);
-    const names = { ...nameRules(name, messageId), keyPattern: null, within: null };
+    const names = { rule: RULE_PREFIX + name, keyPattern: null, within: null };
     return { message, messageId, ...place, ...names, ...quoteCode(place, text) };
   });
   const { fresh } = subtractBaseline(

@@ -6,16 +6,15 @@ import type { FileLock, Locks } from '../locks/index.ts';
 import { locate, sourceOf } from '../semantic/sources.ts';
 import { readDirectives } from './directives.ts';
 import { describeKey, describeUnnamedKey } from './messages.ts';
-import { modelOf } from '../project/cache/source-file.ts';
 import type { Model, OpenFile } from '../project/interfaces.ts';
 import type { FileSummary, Location, Lock } from '../project/records/index.ts';
 import { repeatsHelper } from '../project/verdict/one-cause.ts';
 import type { LockRace } from '../locks/race-diagram.ts';
 import type { Text, TextData, Texts } from '../support/text.ts';
-import type { Node, Range, SourceCode, Span } from '../support/types.ts';
+import type { Node, Range, SourceCode } from '../support/types.ts';
 import type { Preset } from '../workspace/settings.ts';
 import { directivesIn } from '../frontends/parse/observed.ts';
-import { resolveRule, type RuleOptions } from './levels.ts';
+import type { RuleOptions } from './levels.ts';
 import { listProblems, type DefectProblem } from './problems.ts';
 
 export type { RuleOptions };
@@ -78,8 +77,6 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
   finding?: Finding;
   /** The command of another file that this report follows from. What silences that one silences this one too. */
   cause?: Node | undefined;
-  /** The calls at which earlier releases reported this fault of a helper. It is reported only while its rule applies to one of them. */
-  callers?: readonly Span[];
   /** A cause in a `.lua` file, which has no nodes. */
   luaCause?: Location | null;
   /** The other place that the fault needs, where the engine's finding does not name it. */
@@ -140,31 +137,11 @@ export function listUnfilteredReports(rule: RuleDefinition, file: OpenFile, opti
   return reports;
 }
 
-export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
-  // A repeated report stays where a comment disables it, or ESLint would call that comment unused.
-  const isRepeated = ({ finding, range }: Report): boolean =>
-    !!finding && repeatsHelper(file, finding) && !directivesOf(file.sourceCode).isDisabled(rule.name, range);
-  return listUnfilteredReports(rule, file, options)
-    .filter((report) => !isCauseDisabled(rule.name, report, file) && !isRepeated(report))
-    .flatMap((report) => {
-      if (!report.callers) return report;
-      const callers = report.callers.filter((call) => !isSilencedAt(rule.name, call, file));
-      return callers.length > 0 ? { ...report, callers } : [];
-    });
-}
-
-/** True if a comment or `lockproof.config.json` keeps a rule from reporting at a place. */
-export function isSilencedAt(name: string, { path, range }: Span, from: OpenFile): boolean {
-  const file = path === from.path ? from : from.open(path);
-  if (!file) return false;
-  const config = modelOf(from).workspace.configOf(path);
-  const directives = directivesOf(file.sourceCode);
-  return (
-    config.excludes(path) ||
-    directives.isDisabled(name, [...range]) ||
-    [config, directives].some(({ rules }) => resolveRule({ name }, [rules]).severity === 'off')
+export const runRule = (rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] =>
+  listUnfilteredReports(rule, file, options).filter(
+    (report) =>
+      !isCauseDisabled(rule.name, report, file) && !(report.finding && repeatsHelper(file, report.finding)),
   );
-}
 
 type Caused = Pick<Report, 'cause' | 'luaCause' | 'range'>;
 

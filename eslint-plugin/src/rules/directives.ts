@@ -1,7 +1,5 @@
 /** Comments that disable or configure rules: Lockproof's own, and ESLint's for the views that run without ESLint. */
 import { vendor } from '../support/vendor.ts';
-import type { Message } from './define-rule.ts';
-import { formerRulesOf, movedFrom } from './former-rules.ts';
 import type { Range } from '../support/types.ts';
 import type { RuleEntries } from '../workspace/config.ts';
 import { LineMap } from '../frontends/parse/lines.ts';
@@ -30,8 +28,6 @@ export interface Directives {
   readonly mayDisable: boolean;
   /** @param rule without its prefix */
   readonly isDisabled: (rule: string, range: Range) => boolean;
-  /** Returns the rule by which a comment disables a finding: its own, or else a former one. */
-  readonly findDisabledRule: (rule: string, message: Message) => string | undefined;
 }
 
 const OWN = /^\s*lockproof-(?:dis|en)able/;
@@ -84,18 +80,11 @@ export function readDirectives(text: string, comments: readonly Comment[], under
       hides: (rule, range) => findSwitch(each.isOwn, rule, range) === each,
     }));
   const disables = [...onRegions, ...onLines];
-  const isLineDisabled = (rule: string, range: Range): boolean =>
-    onLines.some(({ hides }) => hides(rule, range));
-  const isDisabled = (rule: string, range: Range): boolean =>
-    disables.some(({ hides }) => hides(rule, range));
   return {
     disables,
     rules,
     mayDisable: switches.length + singleLines.length > 0,
-    isDisabled,
-    findDisabledRule: (rule, { messageId, range }) =>
-      [rule, movedFrom(messageId)].find((each) => each !== undefined && isDisabled(each, range)) ??
-      formerRulesOf(messageId).find((each) => isLineDisabled(each, range)),
+    isDisabled: (rule, range) => disables.some(({ hides }) => hides(rule, range)),
   };
 }
 

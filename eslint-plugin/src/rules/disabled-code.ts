@@ -15,9 +15,11 @@ const EDITS_DISABLED_CODE: Text = {
 
 const listDisabledRanges = tracked((file: OpenFile): Range[] => {
   const { text, ast } = file.facts().sourceCode;
-  const { mayDisable, findDisabledRule } = readDirectives(text, ast.comments);
+  const { mayDisable, isDisabled } = readDirectives(text, ast.comments);
   return (mayDisable ? RULE_DEFINITIONS : []).flatMap((rule) =>
-    runRule(rule, file, {}).flatMap((report) => (findDisabledRule(rule.name, report) ? [report.range] : [])),
+    runRule(rule, file, {})
+      .map(({ range }) => range)
+      .filter((range) => isDisabled(rule.name, range)),
   );
 });
 

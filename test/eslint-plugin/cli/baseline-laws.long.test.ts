@@ -19,12 +19,6 @@ const SOURCES = [
 ];
 const PARTS = [...SOURCES, 'app', 'lib', 'jobs', '--exclude=app', '--exclude=lib', '--exclude=lib/locks.js'];
 
-/** These releases recorded nothing about the callers of these faults, so their baselines cannot tell a new one. */
-const WITHOUT_CALLERS: Partial<Record<(typeof RELEASES)[number], Fault[]>> = {
-  '0.6.0': ['lateWork'],
-  '0.7.0': ['droppedWork', 'lateWork', 'returnedWork', 'timeout'],
-};
-
 /** Each gives a file, and the code to add to it. */
 const NEW_LOCKS: ((fault: Fault) => [file: string, code: string])[] = [
   (fault) => ['app/pay.js', writeImport(fault) + writeLock(fault, 'pay')],
@@ -80,10 +74,17 @@ test.each(CASES)('a baseline of %s keeps its laws for %s', async (release, fault
   write(broken, text);
   await expectExit(0, '.');
 
+  // A prune of the whole project leaves only complete entries.
+  await run('--prune-baseline');
+  const { findings } = JSON.parse(read(FILE)) as { findings: { revision?: number }[] };
+  expect(findings.filter(({ revision }) => !revision)).toEqual([]);
+  await expectExit(0, '.');
+  await expectExit(0, choose('checked after it', PARTS));
+
   // A new racing lock fails.
   history.push(`add to ${file}: ${code}`);
   write(file, read(file) + code);
-  const fails = !('keepsExclusion' in FAULTS[fault]) && !WITHOUT_CALLERS[release]?.includes(fault);
+  const fails = !('keepsExclusion' in FAULTS[fault]);
   await expectExit(Number(fails), choose('checked with it', ['.', file]));
   expect((await lint(file)).length > 0, history.join('\n')).toBe(fails);
 });

@@ -2,11 +2,12 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { writeImport, writeLock, writeProject } from './baselines/faulty-helpers.ts';
+import { writeImport, writeLock } from './baselines/faulty-helpers.ts';
 import { NEW_LOCK, UNREAD_KEYS } from './baselines/unread-keys.ts';
 import { FILE, record, writeRecorded } from './baseline-project.ts';
 import { IMPORT, PLAIN } from './helper-project.ts';
 import { check, checkJson } from './lockproof.ts';
+import { project } from './project.ts';
 
 async function listFailing(cwd: string, ...parts: string[]): Promise<string[]> {
   const failing: string[] = [];
@@ -14,69 +15,57 @@ async function listFailing(cwd: string, ...parts: string[]): Promise<string[]> {
   return failing;
 }
 
-describe('a finding that has moved to its helper', () => {
-  const FILES = {
-    ...writeProject('otherKey'),
-    'lib/guard.js': '',
-    'jobs/pack.js': '',
-    [FILE]: '{ "findings": [] }',
-  };
-  const NEW_CALLER = writeImport('otherKey') + writeLock('otherKey', 'pack');
-
-  test.each(['{ "exclude": ["*.js"] }', '{ "rules": { "require-release": "off" } }'])(
-    'is hidden while all of its callers have the configuration %s',
-    async (config) => {
-      const { cwd, write, lint } = await record({ ...FILES, 'app/lockproof.config.json': config });
-      expect([await listFailing(cwd, '.'), await lint()]).toEqual([[], []]);
-      write('jobs/pack.js', NEW_CALLER);
-      expect(await checkJson(cwd)).toMatchObject({ wrongFiles: ['lib/locks.js'] });
-    },
-  );
-
-  test("is hidden while ESLint's levels and --exclude cover all of its callers", async () => {
-    const { cwd, write } = await record({
-      ...FILES,
-      'eslint.config.js': `import lockproof from 'eslint-plugin-lockproof';
-export default [lockproof.configs.recommended, { files: ['app/**'], rules: { 'lockproof/require-release': 'off' } }];`,
-    });
-    expect(await listFailing(cwd, '.', 'lib', 'app/bill.js')).toEqual([]);
-    write('jobs/pack.js', NEW_CALLER);
-    expect(await listFailing(cwd, '.', '--exclude=jobs')).toEqual(['.']);
-  });
-
-  test.each(['droppedWork', 'otherKey'] as const)('keeps its entries for %s in each part', async (fault) => {
+describe('an outdated entry', () => {
+  test.each(['droppedWork', 'otherKey'] as const)('of %s stays in a prune of a part', async (fault) => {
     const { cwd, read } = await record(writeRecorded(fault, '0.6.0'));
     const recorded = read(FILE);
-    for (const part of ['app', 'app/ship.js', '--exclude=app', '--exclude=lib'])
-      expect(await check(cwd, '--prune-baseline', part)).toMatchObject({ code: 0 });
+    for (const part of ['app', 'app/ship.js', 'lib', '--exclude=app', '--exclude=lib'])
+      expect(await checkJson(cwd, '--prune-baseline', part)).toMatchObject({ code: 0 });
+    await check(cwd, '--prune-baseline', '--rule', 'no-ignored-lease-loss');
     expect(read(FILE)).toBe(recorded);
   });
 
-  test('needs no entry for a caller that a comment has disabled', async () => {
-    const caller = writeImport('timeout') + writeLock('timeout', 'pay');
-    const { cwd, write } = await record({ ...writeRecorded('timeout', '0.6.0'), 'app/pay.js': caller });
-    expect(await check(cwd)).toMatchObject({ code: 1 });
-    write('app/pay.js', `// lockproof-disable no-ignored-lease-loss\n${caller}`);
-    expect(await check(cwd)).toMatchObject({ code: 0 });
+  test('accepts a new caller and says so, until a prune has rewritten it', async () => {
+    const caller = (name: string): string => writeImport('blindRelease') + writeLock('blindRelease', name);
+    const { cwd, write } = await record({
+      ...writeRecorded('blindRelease', '0.7.0'),
+      'app/pay.js': caller('pay'),
+    });
+    const before = await check(cwd);
+    expect([before.code, before.stdout + before.stderr]).toEqual([0, expect.stringContaining('old format')]);
+    expect((await check(cwd, '--prune-baseline')).stdout).toContain('Rewrote the old entries');
+    write('app/tip.js', caller('tip'));
+    const { findings, baseline } = await checkJson(cwd);
+    expect(findings.map(({ message }) => message.match(/\w+\.js:\d/g))).toEqual([['tip.js:3']]);
+    expect(baseline).not.toHaveProperty('outdated');
   });
-});
 
-test("a baseline of 0.7.0 accepts the unfollowed uses that it has not listed for a wrapper's work", async () => {
-  const files = { 'app/pay.js': `${writeImport('returnedWork')}router.use(withLock);` };
-  const { cwd } = await record({ ...writeRecorded('returnedWork', '0.7.0'), ...files });
-  expect(await check(cwd)).toMatchObject({ code: 0 });
-});
-
-test('a baseline of 0.6.0 fails on the new calls that 0.6.0 would have followed', async () => {
-  const { cwd } = await record({
-    ...writeRecorded('blindRelease', '0.6.0'),
-    'app/pay.js': `${writeImport('blindRelease')}import { waitUntil } from 'edge';
-export const pay = (jobs, db) => jobs.push(withLock('lock:pay', () => db.save()));
-export const tip = (db) => waitUntil(withLock('lock:tip', () => db.save()));
-export const tax = (db) => withLock.call(null, 'lock:tax', () => db.save());`,
+  test('is not rewritten into an entry for a new finding', async () => {
+    const { cwd, read } = await record({ ...writeRecorded('otherKey', '0.6.0'), 'pack.js': NEW_LOCK });
+    expect(await checkJson(cwd, '--prune-baseline')).toMatchObject({ baseline: { outdated: 'replaced' } });
+    expect(read(FILE)).not.toContain('"pack.js"');
+    expect(await checkJson(cwd)).toMatchObject({ wrongFiles: ['pack.js'] });
   });
-  const { findings } = await checkJson(cwd);
-  expect(findings[0]?.message.match(/pay\.js:\d/g)?.sort()).toEqual(['pay.js:3', 'pay.js:4', 'pay.js:5']);
+
+  test('of version 1 is rewritten with paths from the baseline, beside one that the run cannot judge', async () => {
+    const code = 'await redis.del(key);';
+    const findings = [
+      { file: 'api/locks.js', rule: 'lockproof/no-blind-release', code, count: 1 },
+      { file: 'api/locks.js', rule: 'lockproof/no-stale-read', code, count: 1 },
+    ];
+    const cwd = project([], {
+      'api/locks.js': PLAIN,
+      'ci/known.json': JSON.stringify({ version: 1, findings }),
+    });
+    await check(cwd, '--baseline', 'ci/known.json', '--prune-baseline');
+    expect(JSON.parse(readFileSync(join(cwd, 'ci/known.json'), 'utf8'))).toMatchObject({
+      version: 2,
+      findings: [
+        { file: '../api/locks.js', rule: 'lockproof/no-blind-release', revision: 1 },
+        { file: '../api/locks.js', rule: 'lockproof/no-stale-read' },
+      ],
+    });
+  });
 });
 
 describe.each([

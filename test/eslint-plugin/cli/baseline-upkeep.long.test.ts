@@ -103,6 +103,7 @@ describe('a recorded helper', () => {
     const early = section('ship').replace('try', 'if (db.isClosed) return unlock(key);\n  try');
     write('ship.js', IMPORT + early);
     expect((await checkJson(cwd)).findings).toEqual([]);
+    await check(cwd, '--prune-baseline');
     write('ship.js', IMPORT + early + section('again', 'ship'));
     expect(await check(cwd)).toMatchObject({ code: 1 });
   });
@@ -129,7 +130,7 @@ describe('a baseline without references', () => {
   test.each([
     ['a promise in its helper', 'wait(key)'],
     ["a package's wrapper", '(await to(lock(key)))[1]'],
-  ])('accepts a lock that goes through %s, unless it has recorded one', async (_, acquire) => {
+  ])('accepts a lock that goes through %s', async (_, acquire) => {
     const use = (name: string): string =>
       "import to from 'await-to-js';\n" +
       IMPORT.replace('{', '{ wait,') +
@@ -146,7 +147,6 @@ describe('a baseline without references', () => {
       );
     };
     forget('bill.ts');
-    expect(await check(cwd)).toMatchObject({ code: 1 });
     forget('ship.ts');
     expect([(await checkJson(cwd)).findings, await lint()]).toEqual([[], []]);
   });
@@ -197,12 +197,13 @@ ${section('ship').replace('const key', 'const token = crypto.randomUUID(), key')
       FILE,
       rewrite(read(FILE), ({ callers }) => ({ ...callers[0], callers: [] })),
     );
-    for (const path of ['ship.js', 'locks.js', '.'])
+    for (const path of ['ship.js', 'locks.js'])
       expect(await check(cwd, '--prune-baseline', path)).toMatchObject({ code: 0 });
     expect(await lint()).toEqual([]);
     write('locks.js', PLAIN + inline('pack'));
     expect(await check(cwd)).toMatchObject({ code: 1 });
     write('locks.js', PLAIN);
+    expect(await check(cwd, '--prune-baseline')).toMatchObject({ code: 0 });
     write('bill.js', IMPORT + section('bill'));
     expect(await check(cwd, 'bill.js')).toMatchObject({ code: 1 });
     expect(await lint('bill.js')).toMatchObject([{ messageId: 'callsRecordedHelper' }]);

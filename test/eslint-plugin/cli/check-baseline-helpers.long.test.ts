@@ -128,18 +128,11 @@ test('a baseline holds after a safe fix that leaves the finding only to the call
 
 test.each([
   // This release did not find the helper's default value.
-  ['a620183', ['require-unique-token'], ['require-unique-token']],
-  ['7d99f4e', [], []],
-  ['3e93ae7', [], []],
-  ['57e6fa4', [], []],
-  // Only these recorded callers, so only their baselines can tell a new one.
-  ['52caca5', [], ['require-unique-token', 'no-blind-release']],
-  ['69215ec', [], ['require-unique-token', 'no-blind-release']],
-  ['c8ce601', [], ['require-unique-token', 'no-blind-release']],
-  ['ceb51ba', [], ['require-unique-token', 'no-blind-release']],
-  ['5507643', [], ['require-unique-token', 'no-blind-release']],
-  ['f9355e0', [], ['require-unique-token', 'no-blind-release']],
-])('a baseline of %s keeps covering the callers that omit a token', async (release, before, after) => {
+  ['a620183', ['require-unique-token']],
+  ...['7d99f4e', '3e93ae7', '57e6fa4', '52caca5', '69215ec', 'c8ce601', 'ceb51ba', '5507643', 'f9355e0'].map(
+    (release): [string, string[]] => [release, []],
+  ),
+])('a baseline of %s keeps covering the callers that omit a token', async (release, before) => {
   const folder = createShop(OPTIONAL, { 'known.json': written(`${release}-optional`) });
   const listRules = async () => [
     ...new Set(
@@ -147,6 +140,8 @@ test.each([
     ),
   ];
   expect(await listRules()).toEqual(before);
+  await check(folder, ...BASELINE, '--prune-baseline');
+  expect(await listRules()).toEqual(before);
   write(folder, { 'bill.js': IMPORT + section('bill') });
-  expect(await listRules()).toEqual(after);
+  expect(await listRules()).toEqual(['require-unique-token', 'no-blind-release']);
 });

@@ -21,8 +21,7 @@ test.each([
   [aboveRelease(`${NEXT} no-blind-relase`), ['a.js:6 unknownRule no-blind-relase']],
   [aboveRelease('// eslint-disable-next-line lockproof/no-lock, no-console'), ['a.js:6 unknownRule no-lock']],
   [aboveRelease(`${NEXT} no-blind-release, require-expiry`), ['a.js:6 unused require-expiry']],
-  // An earlier release has reported this finding under that name.
-  [aboveRelease(`${NEXT} no-get-then-del`), []],
+  [aboveRelease(`${NEXT} no-get-then-del`), ['a.js:6 unused no-get-then-del']],
   // The rule is not in the default preset.
   [aboveRelease(`${NEXT} no-stale-read`), []],
   [`// eslint-disable-next-line lockproof/require-expiry\n${WRONG}`, []],
@@ -47,7 +46,7 @@ test('with --rule, no comment counts as unused', async () => {
 });
 
 test.each([
-  ['a fault that has moved to its helper', writeProject('otherKey')],
+  ['a fault that only the callers of a helper show', writeProject('otherKey')],
   ['work that a helper drops', writeProject('droppedWork')],
   ["a helper's fallback", { 'locks.js': OPTIONAL, ...CALLERS }],
 ])('beside %s, removing the unused comments changes no finding', async (_, files) => {

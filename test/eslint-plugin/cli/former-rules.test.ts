@@ -42,27 +42,28 @@ async function report({ comment, configured = {}, hosted = {} }: Setup) {
   };
 }
 
-describe.each([FORMER, PRESENT])('%s', (rule) => {
+describe('the present rule', () => {
   test.each<Setup>([
-    { comment: `// eslint-disable-next-line ${rule}` },
-    { comment: `/* eslint-disable ${rule} */` },
-    { comment: `// lockproof-disable-next-line ${rule}` },
-    { comment: `/* eslint ${rule}: off */` },
-    { configured: { [rule]: 'off' } },
-    { hosted: { [rule]: 'off' } },
+    { comment: `// eslint-disable-next-line ${PRESENT}` },
+    { comment: `/* eslint-disable ${PRESENT} */` },
+    { comment: `// lockproof-disable-next-line ${PRESENT}` },
+    { comment: `/* eslint ${PRESENT}: off */` },
+    { configured: { [PRESENT]: 'off' } },
+    { hosted: { [PRESENT]: 'off' } },
   ])('is disabled by %j', async (setup) => {
     expect(await report(setup)).toEqual({ model: [], eslint: [] });
   });
 
   test('sets the level', async () => {
-    expect((await report({ hosted: { [rule]: 'warn' } })).model).toEqual([`warning ${PRESENT}`]);
+    expect((await report({ hosted: { [PRESENT]: 'warn' } })).model).toEqual([`warning ${PRESENT}`]);
   });
 });
 
 test.each<Setup>([
   {},
   { comment: '// lockproof-disable-next-line require-expiry' },
-  { configured: { [FORMER]: 'off', [PRESENT]: 'error' } },
+  { comment: `// lockproof-disable-next-line ${FORMER}` },
+  { configured: { [FORMER]: 'off' } },
 ])('it is reported with %j', async (setup) => {
   expect(await report(setup)).toEqual({ model: [`error ${PRESENT}`], eslint: [PRESENT] });
 });

@@ -66,14 +66,11 @@ describe('beside a timeout in the helper', () => {
     expect(findings).toEqual(['locks.js:5 releasedOnTimeout', 'bill.js:3 releasedOnTimeout']);
   });
 
-  test.each(['', '// eslint-disable-next-line lockproof/no-ignored-lease-loss\n'])(
-    'ESLint has nothing to say of a caller with the comment %j',
-    async (comment) => {
-      const bill = IMPORT + section('bill', `${comment}await db.orders.update({ id });`);
-      const { at, root } = setUp({ 'locks.js': helper, 'bill.js': bill });
-      expect((await lint(bill, at('bill.js'), { cwd: root, config: 'recommended' })).messages).toEqual([]);
-    },
-  );
+  test('ESLint has nothing to say of a caller', async () => {
+    const bill = IMPORT + section('bill');
+    const { at, root } = setUp({ 'locks.js': helper, 'bill.js': bill });
+    expect((await lint(bill, at('bill.js'), { cwd: root, config: 'recommended' })).messages).toEqual([]);
+  });
 });
 
 describe('a helper that gives up and returns as if it held the lock', () => {
@@ -99,7 +96,7 @@ export async function ${name}(db) {
     expect(findings).toEqual(['locks.js:4 uncheckedAcquire']);
   });
 
-  test('a baseline that has it at the callers accepts it until another caller comes', async () => {
+  test('a baseline that has it at the callers accepts it, and after a prune no other caller', async () => {
     const findings = ['bill', 'ship'].map((name) => ({
       file: `${name}.js`,
       rule: 'lockproof/no-unchecked-acquire',
@@ -119,18 +116,18 @@ export async function ${name}(db) {
       'ship.js': caller('ship'),
     });
     expect((await lint(helper, at('locks.js'), { cwd: root, config: 'recommended' })).messages).toEqual([]);
-    expect(await check(root)).toMatchObject({ code: 0 });
+    expect(await check(root, '--prune-baseline')).toMatchObject({ code: 0 });
     write('pack.js', caller('pack'));
     expect(await check(root)).toMatchObject({ code: 1 });
   });
 
-  test.each([
-    ['no', '', '', ['locks.js:4 uncheckedAcquire']],
-    ['one', DISABLED, '', ['locks.js:4 uncheckedAcquire']],
-    ['each', DISABLED, DISABLED, []],
-  ])('with a comment at %s caller', async (_, first, second, expected) => {
-    const files = { 'locks.js': helper, 'bill.js': caller('bill', first), 'ship.js': caller('ship', second) };
-    expect((await judge(files)).findings).toEqual(expected);
+  test('has the report although each caller disables its rule', async () => {
+    const files = {
+      'locks.js': helper,
+      'bill.js': caller('bill', DISABLED),
+      'ship.js': caller('ship', DISABLED),
+    };
+    expect((await judge(files)).findings).toEqual(['locks.js:4 uncheckedAcquire']);
   });
 });
 

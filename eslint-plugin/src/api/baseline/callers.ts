@@ -25,7 +25,7 @@ export function isCaller(value: unknown): value is Caller {
 export const isInSameFunction = ({ file, within }: Caller, call: HelperReference): boolean =>
   file === call.path && within === call.within;
 
-export const mayBeRecordOf = (caller: Caller, call: HelperReference): boolean =>
+const mayBeRecordOf = (caller: Caller, call: HelperReference): boolean =>
   isInSameFunction(caller, call) && !isRenamed(caller) && isRereadKey(caller.key, call.keyPattern);
 
 const isRecordOf = (caller: Caller, call: HelperReference): boolean =>

@@ -12,7 +12,7 @@ import type {
 import { groupBy } from '../../support/groups.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { Caller } from './callers.ts';
-import type { FormerReport } from './former-reports.ts';
+import type { Entry } from './format.ts';
 import type { Span } from '../../support/types.ts';
 
 interface Quote {
@@ -29,8 +29,7 @@ export const quoteCode = ({ range, column }: Location, text: string): Quote => (
 });
 
 /** What a baseline needs to know of a finding. */
-export type BareFinding = Location &
-  Pick<Finding, 'cause' | 'formerRules' | 'keyPattern' | 'messageId' | 'rule' | 'within'>;
+export type BareFinding = Location & Pick<Finding, 'cause' | 'keyPattern' | 'messageId' | 'rule' | 'within'>;
 
 export type QuotedFinding = BareFinding & Quote;
 
@@ -56,10 +55,8 @@ export interface Findings<Item = QuotedFinding> {
   readonly fragments: readonly Pick<LockFragment, 'helperCalls' | 'key' | 'keyPattern' | 'uses'>[];
   /** The references in those files to the helper that has a finding. Without it, only the calls that runs have followed count. */
   readonly referencesTo?: (finding: BareFinding) => readonly LockReference[];
-  /** True if the release that recorded some callers may have missed the calls of a lock. */
-  readonly mayHaveBeenUnseen?: (lock: readonly HelperCall[], recorded: readonly Caller[]) => boolean;
-  /** Where 0.6.0 has reported a rule's faults in a file. */
-  readonly listFormerReports?: (path: string, rule: string) => readonly FormerReport[];
+  /** True if an outdated entry at a caller may stand for a helper's finding. */
+  readonly standsForHelper?: (entry: Entry, finding: BareFinding) => boolean;
 }
 
 /** The references whose locks have the finding. Each use of a helper has one that lies beside its commands. */
@@ -69,7 +66,7 @@ export const listReferences = (result: Findings, candidate: Candidate): readonly
     : listReferencesToCommand(result, candidate);
 
 /** Leaves out the references that a run has followed without sending a command through the finding. */
-export function listReferencesToCommand(
+function listReferencesToCommand(
   { fragments, referencesTo }: Findings,
   { finding, calls }: Candidate,
 ): HelperReference[] {

@@ -1,7 +1,5 @@
 /** Applies the baseline that `lockproof.config.json` names to one file, for the hosts that do not analyse a whole project. */
 import { relative } from 'node:path';
-import { hasTrait, isTokenDefect } from 'lockproof-engine';
-import { mayUse } from '../../project/cache/source-file.ts';
 import { listLockImporters } from '../../project/helpers/lock-importers.ts';
 import { findReach, listLockReferences } from '../../project/helpers/lock-references.ts';
 import type { Model } from '../../project/interfaces.ts';
@@ -11,11 +9,9 @@ import { ConfigError, recoverFrom } from '../../workspace/errors.ts';
 import { containsWords } from '../../workspace/words.ts';
 import { quoteCode, type BareFinding, type Findings } from './candidates.ts';
 import { BaselineConflict, readBaseline, type Entry } from './format.ts';
-import { listFormerReports } from './former-reports.ts';
+import { listRecordingCallers, standsForHelper } from './outdated.ts';
 import { followRenames } from './renames.ts';
 import { subtractBaseline } from './subtract.ts';
-import { mayStandFor } from './moved.ts';
-import { mayHaveBeenUnseen } from './unseen-calls.ts';
 
 /**
  * Empty if the configuration names no baseline.
@@ -67,36 +63,6 @@ export const listUsedHelpers = (
     files.some((user) => users.has(user)) ? file : [],
   );
 
-/** True if an entry is at a finding's place, and needs no entries at the callers to tell a new one. */
-function isWholeRecordOf(
-  { file, messageId, within, callers = [], references }: Entry,
-  finding: BareFinding,
-): boolean {
-  if (file !== finding.path || messageId !== finding.messageId || within !== finding.within) return false;
-  const listsCallers =
-    !!references || callers.length > 0 || hasTrait(messageId, 'ofCommand') || isTokenDefect(messageId);
-  return listsCallers || hasTrait(messageId, 'keepsExclusion');
-}
-
-/** The files in which an earlier release may have recorded one of these findings of helpers. */
-export const listFormerPlaces = (
-  model: Model,
-  entries: readonly Entry[],
-  findings: readonly BareFinding[],
-): string[] =>
-  findings
-    .filter((finding) => !entries.some((entry) => isWholeRecordOf(entry, finding)))
-    .flatMap((finding) =>
-      entries
-        .filter((entry) => mayStandFor(entry, finding))
-        .map(({ file }) => file)
-        .filter(
-          (file) =>
-            mayUse(model, file, finding.path) ||
-            findReach(model, finding.path, finding.within ?? '').files.includes(file),
-        ),
-    );
-
 /** True if a file may use a recorded helper, although it shows no lock. @param text need not be saved */
 export function mayUseRecordedHelper(model: Model, path: string, text: string): boolean {
   if (!model.workspace.configOf(path).baseline) return false;
@@ -126,11 +92,10 @@ function findAccepted(model: Model, path: string, results: FileResults): Accepta
   const referencesTo = (finding: BareFinding): HelperReference[] => listLockReferences(model, finding, users);
   const configured = readFollowed(model, path);
   const helpers = [...results.helpers, ...listUsedHelpers(model, configured, users), path];
-  const mayHaveMoved = configured.some(({ references }) => !references)
+  const mayLieAtCallers = configured.some(({ references }) => !references)
     ? [...new Set(helpers)].flatMap((file) => results.resultOf(file).findings)
     : [];
-  const formerPlaces = listFormerPlaces(model, configured, mayHaveMoved);
-  const near = [...new Set([...formerPlaces, ...helpers])];
+  const near = [...new Set([...listRecordingCallers(model, configured, mayLieAtCallers), ...helpers])];
   const recorded = near.filter((file) => entriesOf(file).length > 0);
   if (recorded.length === 0) return { accepted: [], newCalls: [] };
   const entries = recorded.flatMap(entriesOf);
@@ -145,8 +110,7 @@ function findAccepted(model: Model, path: string, results: FileResults): Accepta
         findings,
         fragments,
         referencesTo,
-        mayHaveBeenUnseen: (lock, callers) => mayHaveBeenUnseen(model, lock, callers),
-        listFormerReports: (file, rule) => listFormerReports(model, file, rule),
+        standsForHelper: (entry, finding) => standsForHelper(model, entry, finding),
         analysed: recorded,
       },
       entries,

@@ -36,10 +36,10 @@ export interface Entry extends LockName {
   readonly expression?: string;
   /** Absent, like `callers`, in entries of 0.3.0 and earlier. */
   readonly messageId?: string;
-  readonly callers?: readonly Caller[];
+  readonly callers?: readonly Caller[] | undefined;
   /** Every reference to the helper, whether or not a run has followed it. Absent in entries of 0.6.0 and earlier. */
-  readonly references?: readonly Caller[];
-  /** Absent in entries of 0.7.0 and earlier, which lack the followed uses of a finding beside the commands, and know fewer keys. */
+  readonly references?: readonly Caller[] | undefined;
+  /** Absent in entries of 0.7.0 and earlier, which `outdated.ts` reads. */
   readonly revision?: number;
   /** The stored entry, if this one has followed renamed files. */
   readonly origin?: Entry;
@@ -123,7 +123,7 @@ function parseBaseline(file: string, text: string): Entry[] {
       zh: `${file} 的第 ${entry} 项必须包含字符串 "file"、"rule"、"code" 和整数 "count"`,
     });
   }
-  const base = version === VERSION ? folderOf(file) : inferBase(findings, folderOf(file));
+  const base = baseOf(file, version, findings);
   const locate = <Item extends { file: string }>(item: Item): Item => ({
     ...item,
     file: canonicalPath(resolve(base, item.file)),
@@ -154,8 +154,10 @@ function isEntry(value: unknown): value is Entry {
   );
 }
 
-/** Version 1 does not record where its paths start: this picks the folder in which most of them exist. */
-function inferBase(entries: readonly Entry[], folder: string): string {
+/** Where the paths of a baseline start. Version 1 does not record that, so this picks the folder in which most of them exist. */
+function baseOf(file: string, version: number | undefined, entries: readonly Entry[]): string {
+  const folder = folderOf(file);
+  if (version === VERSION) return folder;
   const countFiles = (base: string): number =>
     entries.filter(({ file }) => existsSync(resolve(base, file))).length;
   const cwd = process.cwd();
@@ -165,12 +167,21 @@ function inferBase(entries: readonly Entry[], folder: string): string {
 }
 
 /** The text of a baseline at `file` that accepts these findings. */
-export function formatBaseline(file: string, result: Findings): string {
+export const formatBaseline = (file: string, result: Findings): string =>
+  `${JSON.stringify({ version: VERSION, findings: describeEntries(file, result) }, null, 2)}\n`;
+
+const nameFrom = (base: string, path: string): string => relative(base, path).replaceAll(sep, '/');
+
+function sortEntries(entries: Iterable<Entry>): Entry[] {
+  const byText = Array.from(entries, (entry) => ({ entry, text: JSON.stringify(entry) }));
+  return byText.sort((a, b) => Number(a.text > b.text) - Number(a.text < b.text)).map(({ entry }) => entry);
+}
+
+function describeEntries(file: string, result: Findings): Entry[] {
   const base = folderOf(file);
-  const nameOf = (path: string): string => relative(base, path).replaceAll(sep, '/');
   const entries = new Map<string, Entry>();
   const record = ({ path, keyPattern, within }: HelperReference): Caller => ({
-    file: nameOf(path),
+    file: nameFrom(base, path),
     key: keyPattern,
     within,
   });
@@ -183,7 +194,7 @@ export function formatBaseline(file: string, result: Findings): string {
       revision: REVISION,
     };
     const entry = {
-      file: nameOf(path),
+      file: nameFrom(base, path),
       rule,
       messageId,
       code,
@@ -196,24 +207,25 @@ export function formatBaseline(file: string, result: Findings): string {
     const id = JSON.stringify(entry);
     entries.set(id, { ...entry, count: (entries.get(id)?.count ?? 0) + 1 });
   }
-  const sorted = [...entries.keys()].sort().map((id) => entries.get(id));
-  return `${JSON.stringify({ version: VERSION, findings: sorted }, null, 2)}\n`;
+  return sortEntries(entries.values());
 }
 
 /**
- * The text of a baseline without its unused records; null if nothing changes. All else stays as it is written, its version too.
+ * The text of a baseline without its unused records; null if nothing changes. All else stays as it is written.
  * @param unused of the entries that `readBaseline` has returned
  * @param renames the new paths of files, by their old ones
+ * @param added the findings that get entries in place of outdated ones. With any, the file gets today's version
  */
 export function pruneBaseline(
   file: string,
   unused: Unused,
-  renames: ReadonlyMap<string, string> = new Map(),
+  renames: ReadonlyMap<string, string>,
+  added: Findings,
 ): string | null {
   const entries = readBaseline(file);
   const text = parsed.get(resolve(file))?.text;
   if (!entries || !text) return null;
-  const stored = JSON.parse(text) as { findings: Entry[] };
+  const stored = JSON.parse(text) as { version?: number; findings: Entry[] };
   const countUnused = (record: Caller | Entry | undefined): number => (record && unused.get(record)) ?? 0;
   // The paths of version 1 start elsewhere, so the new name is found from the written one.
   const rename = <Item extends { file: string }>(written: Item, { file: old } = { file: '' }): Item => {
@@ -224,7 +236,7 @@ export function pruneBaseline(
       file: join(dirname(written.file), relative(dirname(old), path)).replaceAll(sep, '/'),
     };
   };
-  const findings = stored.findings.flatMap((written, index) => {
+  const findings = stored.findings.flatMap((written, index): Entry | [] => {
     const entry = entries[index];
     const keep = (list: 'callers' | 'references'): Caller[] | undefined =>
       written[list]?.flatMap((caller, at) =>
@@ -235,7 +247,17 @@ export function pruneBaseline(
       ? { ...rename(written, entry), callers: keep('callers'), references: keep('references'), count }
       : [];
   });
-  if (JSON.stringify(findings) === JSON.stringify(stored.findings)) return null;
-  const pruned = `${JSON.stringify({ ...stored, findings }, null, /^[\t ]+/m.exec(text)?.[0] ?? 2)}\n`;
+  const upgraded = describeEntries(file, added);
+  if (upgraded.length === 0 && JSON.stringify(findings) === JSON.stringify(stored.findings)) return null;
+  const base = baseOf(file, stored.version, stored.findings);
+  const rebase = (entry: Entry): Entry => ({
+    ...entry,
+    file: nameFrom(folderOf(file), resolve(base, entry.file)),
+  });
+  const content =
+    upgraded.length > 0
+      ? { ...stored, version: VERSION, findings: sortEntries([...findings.map(rebase), ...upgraded]) }
+      : { ...stored, findings };
+  const pruned = `${JSON.stringify(content, null, /^[\t ]+/m.exec(text)?.[0] ?? 2)}\n`;
   return text.includes('\r\n') ? pruned.replaceAll('\n', '\r\n') : pruned;
 }

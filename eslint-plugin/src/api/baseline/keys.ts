@@ -5,7 +5,7 @@ import { matchesGlob } from '../../support/regexp.ts';
 type Pattern = string | null;
 
 /** True for `lock:*` and `lock:ship:*`, in this order. */
-export const isVaguerKey = (a: Pattern, b: Pattern): boolean =>
+const isVaguerKey = (a: Pattern, b: Pattern): boolean =>
   a !== b && b !== null && (a === null || matchesGlob(a, b));
 
 /** True if one pattern only fills holes of the other. Keys that merely overlap, as `compareKeys` allows, are different code. */

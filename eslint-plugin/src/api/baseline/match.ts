@@ -12,6 +12,7 @@ import {
 import { isRenamed } from './callers.ts';
 import type { Entry } from './format.ts';
 import { exactKeysFirst, isRereadKey } from './keys.ts';
+import { formerRulesOf } from './outdated.ts';
 
 /** The key survives renamed functions, so the function counts only where a key is partly unknown, or is that of one of a helper's callers. */
 function isSameLock(entry: Entry, { finding, calls, expression }: Candidate): boolean {
@@ -74,8 +75,8 @@ export function matchEntries(result: Findings, entries: readonly Entry[]): Map<C
     for (const matches of MATCHERS)
       for (const byFormerRule of [false, true])
         for (const candidate of candidates.filter((each) => !matched.has(each))) {
-          const { rule, formerRules = [] } = candidate.finding;
-          claim(candidate, byFormerRule ? formerRules : [rule], (entry) =>
+          const { rule, messageId } = candidate.finding;
+          claim(candidate, byFormerRule ? formerRulesOf(messageId) : [rule], (entry) =>
             [isSameLock, matches, isAtPlace].every((test) => test(entry, candidate)),
           );
         }

@@ -1,7 +1,7 @@
 /** What `check` asks of a project to apply, record and prune a baseline. */
 import { listLockImporters } from '../../project/helpers/lock-importers.ts';
-import { listLockReferences, type LockReference } from '../../project/helpers/lock-references.ts';
-import type { HelperCall, Use } from '../../project/records/index.ts';
+import { findReach, listLockReferences, type LockReference } from '../../project/helpers/lock-references.ts';
+import type { Use } from '../../project/records/index.ts';
 import { RULE_PREFIX } from '../../rules/prefix.ts';
 import { RULE_DEFINITIONS } from '../../rules/index.ts';
 import { resolveRule } from '../../rules/levels.ts';
@@ -9,12 +9,11 @@ import { getOrInsert } from '../../support/groups.ts';
 import type { Session } from '../session.ts';
 import { summarizeFile } from '../summarize.ts';
 import type { BareFinding } from './candidates.ts';
-import { listFormerPlaces, listUsedHelpers } from './configured.ts';
+import { listUsedHelpers } from './configured.ts';
 import { findDoubt, type Analysis, type Doubt } from './doubts.ts';
 import type { Entry } from './format.ts';
-import { listFormerReports, type FormerReport } from './former-reports.ts';
+import { listRecordingCallers, standsForHelper } from './outdated.ts';
 import { followRenames } from './renames.ts';
-import { mayHaveBeenUnseen } from './unseen-calls.ts';
 import type { Caller } from './callers.ts';
 
 export class BaselineQueries {
@@ -48,12 +47,24 @@ export class BaselineQueries {
     return this.session.runNow(undefined, {}, () => listUsedHelpers(this.session.model, entries, users));
   }
 
-  listFormerPlaces(entries: readonly Entry[], findings: readonly BareFinding[]): Promise<string[]> {
-    return this.session.runBeside(() => listFormerPlaces(this.session.model, entries, findings));
+  listRecordingCallers(entries: readonly Entry[], findings: readonly BareFinding[]): Promise<string[]> {
+    return this.session.runBeside(() => listRecordingCallers(this.session.model, entries, findings));
   }
 
-  listFormerReports(path: string, rule: string): FormerReport[] {
-    return this.session.runNow(path, {}, () => listFormerReports(this.session.model, path, rule));
+  standsForHelper(entry: Entry, finding: BareFinding): boolean {
+    return this.session.runNow(finding.path, {}, () => standsForHelper(this.session.model, entry, finding));
+  }
+
+  /** The files that a run over the whole project checks, and that may use the function around a finding. */
+  listUsers({ path, within }: BareFinding): string[] {
+    const { model } = this.session;
+    const isChecked = (file: string): boolean =>
+      model.files.isApplicationCode(file) &&
+      !model.files.isGenerated(file) &&
+      !model.workspace.configOf(file).excludes(file);
+    return this.session.runNow(path, {}, () =>
+      [...listLockImporters(model, path), ...findReach(model, path, within ?? '').files].filter(isChecked),
+    );
   }
 
   listLockImporters(path: string): readonly string[] {
@@ -65,12 +76,6 @@ export class BaselineQueries {
     const { session } = this;
     const summaryOf: Analysis['summaryOf'] = (path) => summarizeFile(session.requestFor(path));
     return session.runBeside(() => findDoubt({ model: session.model, summaryOf, undecided }, entry, record));
-  }
-
-  mayHaveBeenUnseen(lock: readonly HelperCall[], recorded: readonly Caller[]): boolean {
-    return this.session.runNow(lock[0]?.path, {}, () =>
-      mayHaveBeenUnseen(this.session.model, lock, recorded),
-    );
   }
 
   /** False if the entry's rule is off, so that a run without its finding shows no repair. */

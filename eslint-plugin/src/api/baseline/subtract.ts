@@ -7,8 +7,8 @@ import type { Caller } from './callers.ts';
 import { listCandidates, type Candidate, type Findings, type QuotedFinding } from './candidates.ts';
 import type { Entry, Unused } from './format.ts';
 import { matchEntries } from './match.ts';
-import { claimAtCallers } from './moved.ts';
 import { compareCallers, type ComparedCallers } from './new-calls.ts';
+import { isOutdated } from './outdated.ts';
 
 /** The findings that the baseline lacks, each with no call, and a helper's recorded ones with the calls that it lacks. */
 type Fresh = ReadonlyMap<QuotedFinding, readonly HelperReference[]>;
@@ -16,6 +16,12 @@ type Fresh = ReadonlyMap<QuotedFinding, readonly HelperReference[]>;
 /** A finding that has claimed an entry. */
 interface Accepted extends Candidate, ComparedCallers {
   readonly entry: Entry;
+}
+
+/** The outdated entries that are in use, and the findings that need entries of their own once these are gone. */
+export interface Outdated {
+  readonly entries: readonly Entry[];
+  readonly findings: readonly QuotedFinding[];
 }
 
 interface Checked extends Findings {
@@ -29,11 +35,11 @@ export function subtractBaseline(
   result: Checked,
   entries: readonly Entry[],
   rules?: readonly string[],
-): { fresh: Fresh; repaired: number; unused: Unused } {
+): { fresh: Fresh; repaired: number; unused: Unused; outdated: Outdated } {
   const accepted = Array.from(matchEntries(result, entries), ([candidate, entry]) => ({
     ...candidate,
     entry,
-    ...compareCallers(result, candidate, entry, entries),
+    ...compareCallers(result, candidate, entry),
   }));
   accepted.push(...acceptByCallers(result, entries, accepted));
   const analysed = new Set(result.analysed);
@@ -53,47 +59,41 @@ export function subtractBaseline(
       if (analysed.has(caller.file) && !own.some(({ claimed }) => claimed.includes(caller)))
         unused.set(caller, 1);
   }
-  return { fresh: findFresh(result.findings, accepted, entries), repaired, unused };
+  const fresh = findFresh(result.findings, accepted);
+  const settled = collectSettled(accepted);
+  const outdated = {
+    entries: [...claims.keys()].filter(isOutdated),
+    findings: result.findings.filter((finding) => !fresh.has(finding) && !settled.has(finding)),
+  };
+  return { fresh, repaired, unused, outdated };
 }
 
-/** Two faults of a helper may have shown as one at a caller, so both may claim its entry. */
+/** The findings whose entries list all of their callers. */
+const collectSettled = (accepted: readonly Accepted[]): Set<QuotedFinding> =>
+  new Set(accepted.filter(({ entry }) => !isOutdated(entry)).map(({ finding }) => finding));
+
+/** Lets the findings of helpers claim the entries at their callers that no finding there has claimed. */
 function acceptByCallers(
   result: Checked,
   entries: readonly Entry[],
   accepted: readonly Accepted[],
 ): Accepted[] {
-  const claimed = groupBy(accepted, ({ entry }) => entry);
-  const free = entries
-    .filter(({ references }) => !references)
-    .flatMap((entry) => Array.from({ length: entry.count - (claimed.get(entry)?.length ?? 0) }, () => entry));
-  // An old entry of a finding beside the commands lists no callers, so only their own entries can tell a new one.
-  const settled = new Set(
-    accepted
-      .filter(
-        ({ entry, isBesideCommands, calls }) => !!entry.references || !isBesideCommands || calls.length > 0,
-      )
-      .map(({ finding }) => finding),
-  );
+  const claims = groupBy(accepted, ({ entry }) => entry);
+  const free = entries.filter((entry) => !entry.references && entry.count > (claims.get(entry)?.length ?? 0));
+  if (free.length === 0) return [];
+  const settled = collectSettled(accepted);
   const findings = result.findings.filter((finding) => !settled.has(finding));
-  return listCandidates({ ...result, findings }).flatMap((candidate) => {
-    const { claims, newCalls } = claimAtCallers(result, candidate, free);
-    return claims.map((entry) => ({
-      ...candidate,
-      entry,
-      claimed: entry.callers ?? [],
-      newCalls: newCalls.filter(({ path }) => result.isChecked?.({ ...entry, file: path }) !== false),
-    }));
-  });
+  return listCandidates({ ...result, findings }).flatMap((candidate) =>
+    free
+      .filter((entry) => result.standsForHelper?.(entry, candidate.finding))
+      .map((entry) => ({ ...candidate, entry, claimed: entry.callers ?? [], newCalls: [] })),
+  );
 }
 
-function findFresh(
-  findings: readonly QuotedFinding[],
-  accepted: readonly Accepted[],
-  entries: readonly Entry[],
-): Fresh {
+function findFresh(findings: readonly QuotedFinding[], accepted: readonly Accepted[]): Fresh {
   const newCallsOf = new Map(accepted.map(({ finding, newCalls }) => [finding, newCalls]));
   const reported = groupBy(findings, ({ rule, path }) => rule + path);
-  const isCovered = createHelperCover(accepted, entries);
+  const isCovered = createHelperCover(accepted);
   const fresh = findings.flatMap((finding) => {
     const hasOwnFinding = (call: HelperReference): boolean =>
       !!reported.get(finding.rule + call.path)?.some((other) => overlaps(call, other));
@@ -108,25 +108,10 @@ function findFresh(
  * A fix that makes a helper's token optional gives the callers that it leaves findings of their own. The returned test tells whether
  * the helper's entry stands for such a finding.
  */
-function createHelperCover(
-  accepted: readonly Accepted[],
-  entries: readonly Entry[],
-): (finding: QuotedFinding) => boolean {
+function createHelperCover(accepted: readonly Accepted[]): (finding: QuotedFinding) => boolean {
   const acceptedIn = groupBy(accepted, ({ finding }) => finding.rule + finding.path);
-  const causesIn = groupBy(
-    accepted.flatMap(({ finding }) => finding.cause ?? []),
-    ({ path }) => path,
-  );
-  const recorded = new Set(entries.map(({ rule, file }) => rule + file));
-  const covers = ({ finding: helper, entry, calls, newCalls }: Accepted, finding: QuotedFinding): boolean => {
-    const own = calls.filter((call) => overlaps(call, finding));
-    if (entry.callers) return own.some((call) => !newCalls.includes(call));
-    // An earlier release recorded callers only by their own findings. If it has none, its entry has to stand for all.
-    if (!causesIn.get(helper.path)?.some((cause) => overlaps(helper, cause))) return true;
-    return own
-      .flatMap(({ reaches }) => reaches)
-      .some(({ path }) => path !== helper.path && recorded.has(finding.rule + path));
-  };
+  const covers = ({ entry, calls, newCalls }: Accepted, finding: QuotedFinding): boolean =>
+    isOutdated(entry) || calls.some((call) => overlaps(call, finding) && !newCalls.includes(call));
   return (finding) => {
     const { cause, rule } = finding;
     const helpers =

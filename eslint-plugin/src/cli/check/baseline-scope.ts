@@ -63,12 +63,14 @@ async function listNeededFiles(
   const calls = fragments.flatMap(({ uses }) => uses).flatMap(({ callStack }) => callStack);
   const helpers = new Set([...findings, ...calls].map(({ path }) => path));
   const inHelpers = entries.filter(({ file }) => helpers.has(file));
-  // Only an entry of 0.6.0 or earlier may stand for a finding in another file.
+  // Only an outdated entry without references may stand for a finding in another file.
   const old = entries.filter(({ references }) => !references);
   if (old.length === 0) return inHelpers.map(({ file }) => file);
   return [
     ...helpers,
-    ...(old.every(({ file }) => seen.has(file)) ? [] : await baselines.listFormerPlaces(entries, findings)),
+    ...(old.every(({ file }) => seen.has(file))
+      ? []
+      : await baselines.listRecordingCallers(entries, findings)),
     ...inHelpers.flatMap(({ file, callers }) => (callers ? [] : baselines.listLockImporters(file))),
   ];
 }

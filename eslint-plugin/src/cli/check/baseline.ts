@@ -9,6 +9,7 @@ import {
   subtractBaseline,
   type BaselineEntry,
   type HelperReference,
+  type Outdated,
   type pruneBaseline,
 } from '../../api/index.ts';
 import { groupBy } from '../../support/groups.ts';
@@ -77,6 +78,7 @@ export interface Comparison extends Baseline {
   /** Without the findings that the baseline accepts. */
   readonly result: CheckResult & { readonly baseline: BaselineSummary };
   readonly unused: Parameters<typeof pruneBaseline>[1];
+  readonly outdated: Outdated;
 }
 
 /** Null if no baseline applies. */
@@ -105,13 +107,12 @@ export async function applyBaseline(
     ...checked,
     ...reports.flatMap(({ path, outcome }) => (outcome.status === 'analysed' ? path : [])),
   ]);
-  const { fresh, repaired, unused } = subtractBaseline(
+  const { fresh, repaired, unused, outdated } = subtractBaseline(
     {
       findings: [...result.findings, ...others],
       fragments: [...result.fragments, ...reports.flatMap(({ locks }) => locks)],
       referencesTo: (finding) => baselines.listReferences(finding, seen),
-      mayHaveBeenUnseen: (lock, recorded) => baselines.mayHaveBeenUnseen(lock, recorded),
-      listFormerReports: (path, rule) => baselines.listFormerReports(path, rule),
+      standsForHelper: (entry, finding) => baselines.standsForHelper(entry, finding),
       analysed: [...[...seen].filter((path) => !selection.isLeftOut(path)), ...deleted],
       isChecked: (entry) => baselines.isChecked(entry),
     },
@@ -128,11 +129,19 @@ export async function applyBaseline(
     else if (calls.length > 0) findings.push(await withNewCalls({ ...finding, lockId }, calls, context));
   }
   const old = result.findings.length - findings.filter((finding) => shown.has(findingId(finding))).length;
+  const summary = {
+    file: files.join(', '),
+    written: null,
+    old,
+    repaired,
+    ...(outdated.entries.length > 0 && { outdated: 'kept' as const }),
+  };
   return {
     ...baseline,
     scope,
     unused,
-    result: { ...result, findings, baseline: { file: files.join(', '), written: null, old, repaired } },
+    outdated,
+    result: { ...result, findings, baseline: summary },
   };
 }
 

@@ -6,23 +6,21 @@ import type { RunContext } from './run.ts';
 import type { Selection } from './select.ts';
 
 /**
- * Returns a test for these findings. A file is silent if the user has left it out, or turned the rule off for it. That hides its own
- * findings, and one that has moved to a helper from silent files alone. Leaving out a helper also hides what follows from it.
+ * Returns a test for these findings. One is hidden if the user has left its file out, or turned its rule off there. Leaving out a helper
+ * also hides what follows from it.
  */
 export async function createHiddenTest(
   findings: readonly Finding[],
   { isLeftOut }: Selection,
   context: RunContext,
 ): Promise<(finding: Finding) => boolean> {
-  const paths = findings.flatMap(({ path, formerFiles = [] }) => [path, ...formerFiles]);
-  const configured = await configureFor([...new Set(paths)], context);
-  return ({ path, rule, cause, formerFiles }) => {
+  const configured = await configureFor([...new Set(findings.map(({ path }) => path))], context);
+  return ({ path, rule, cause }) => {
     // If a comment has turned the rule on, ESLint's levels do not matter.
-    const isSilent = (file: string): boolean =>
-      isLeftOut(file) ||
-      (!configured.project.baselines.isChecked({ file, rule }) &&
-        context.analyzer.project.baselines.isChecked({ file: path, rule }));
-    return isSilent(path) || !!formerFiles?.every(isSilent) || (!!cause && isLeftOut(cause.path));
+    const isRuleOff =
+      !configured.project.baselines.isChecked({ file: path, rule }) &&
+      context.analyzer.project.baselines.isChecked({ file: path, rule });
+    return isLeftOut(path) || isRuleOff || (!!cause && isLeftOut(cause.path));
   };
 }
 

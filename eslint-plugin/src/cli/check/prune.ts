@@ -1,4 +1,4 @@
-/** Removes the records of a baseline that a complete analysis shows to be of no further use. */
+/** Removes the records of a baseline that a complete analysis shows to be of no further use, and replaces its outdated entries. */
 import { isRenamed, pruneBaseline } from '../../api/index.ts';
 import { relativePath } from '../shared/paths.ts';
 import type { FileWrite } from '../shared/replace-files.ts';
@@ -17,16 +17,41 @@ export async function planPruning(
   const { removed, kept } = await sortUnused(compared, before, context);
   const summary = { ...compared.result.baseline, ...(kept.length > 0 && { kept }) };
   if (!before) summary.repaired = compared.entries.reduce((sum, entry) => sum + (removed.get(entry) ?? 0), 0);
-  const stored = new Map([...removed].map(([record, count]) => [record.origin ?? record, count]));
+  const upgrades = !before && kept.length === 0 && canUpgrade(compared, context);
+  const { entries, findings } = upgrades ? compared.outdated : { entries: [], findings: [] };
+  const dropped = [...removed, ...entries.map((entry) => [entry, entry.count] as const)];
+  const stored = new Map(dropped.map(([record, count]) => [record.origin ?? record, count]));
   const renames = listConfirmedRenames(before ?? compared);
   const writes: FileWrite[] = [];
   for (const file of compared.files) {
-    const text = pruneBaseline(file, stored, renames);
+    const own = findings.filter(
+      ({ path }) =>
+        !context.options.usesConfiguredBaseline ||
+        relativePath(context.analyzer.project.baselineOf(path)?.file ?? path) === file,
+    );
+    const text = pruneBaseline(file, stored, renames, { ...compared.result, findings: own });
     if (text !== null) writes.push(await planFormatted(file, text, context));
   }
   if (writes.length > 0 && removed.size > 0) summary.pruned = true;
+  if (upgrades) summary.outdated = 'replaced';
   if (renames.size > 0) summary.renamed = renames.size;
   return { summary, writes };
+}
+
+/** A new entry accepts only the callers that it lists, so the run must have checked every rule, and every file that may have one. */
+function canUpgrade(
+  { outdated, scope }: Comparison,
+  { analyzer: { project }, options }: RunContext,
+): boolean {
+  const { entries, findings } = outdated;
+  if (entries.length === 0 || options.rules) return false;
+  const isInScope = (path: string): boolean => scope.has(path) || project.isExcluded(path);
+  return (
+    entries.flatMap(listRecords).every(({ file }) => isInScope(file)) &&
+    findings.every(
+      (finding) => scope.has(finding.path) && project.baselines.listUsers(finding).every(isInScope),
+    )
+  );
 }
 
 /** The new paths of files by their old ones. A file is only likely to be the renamed one until a finding there has claimed a record. */

@@ -80,6 +80,8 @@ export interface BaselineSummary {
   readonly pruned?: true;
   /** Present if this run has written the new names of this many files into it. */
   readonly renamed?: number;
+  /** Present if this run has used entries that lack their callers. `replaced` if it has recorded those anew. */
+  readonly outdated?: 'kept' | 'replaced';
   /** Why a prune has kept records that this run did not need. */
   readonly kept?: readonly string[];
 }

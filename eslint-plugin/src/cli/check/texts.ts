@@ -236,6 +236,16 @@ export const catalog = {
     en: (file: string) => `Removed from ${file} what no longer occurs. Commit the file.`,
     zh: (file) => `已从 ${file} 中删除不再出现的记录，请提交该文件。`,
   }),
+  baselineOutdated: message({
+    en: (file: string) =>
+      `${file} has entries in an old format, which also accept new uses of a wrong helper. Run --prune-baseline on the whole project to rewrite them.`,
+    zh: (file) =>
+      `${file} 中有旧格式的记录，它们也会接受对错误辅助函数的新调用。请对整个项目运行 --prune-baseline 重写这些记录。`,
+  }),
+  baselineUpgraded: message({
+    en: (file: string) => `Rewrote the old entries of ${file} in today's format. Commit the file.`,
+    zh: (file) => `已将 ${file} 中的旧记录重写为当前格式，请提交该文件。`,
+  }),
   baselineRenamed: message({
     en: (file: string, count: number) => `${file} now has the new name of ${plural(count, 'renamed file')}.`,
     zh: (file, count) => `已在 ${file} 中更新 ${count} 个改名文件的名称。`,

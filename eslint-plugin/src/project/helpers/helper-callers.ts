@@ -36,31 +36,21 @@ export function describeHelperCalls(
       const keyPattern = patternOf(traced);
       const sites = listKeyPassers(file, traced, keyPattern);
       return (sites.length === 0 || sparesFallback(file, traced) ? [] : sites).flatMap(
-        ({ site, ...passed }): HelperCall[] => {
+        (site): HelperCall[] => {
           const location = locate(site);
           const reaches = callStack.slice(0, callStack.indexOf(site)).flatMap((call) => locate(call) ?? []);
           const hasWrongToken = wrongTokens.some(({ keyState }) => keyState.acquire.callStack.includes(site));
           const within = placeOf(site).names[0] ?? null;
           const anchor = spanOf(anchorOf(site, traced));
-          return location
-            ? [{ ...location, keyPattern, within, anchor, reaches, hasWrongToken, ...passed }]
-            : [];
+          return location ? [{ ...location, keyPattern, within, anchor, reaches, hasWrongToken }] : [];
         },
       );
     });
   return distinct(calls, ({ range, reaches, keyPattern }) => [range, reaches[0]?.range, keyPattern].join());
 }
 
-interface KeyPasser extends Pick<HelperCall, 'passesPartOfKey'> {
-  readonly site: Node;
-}
-
-/** The call that leaves the file, and those of the file's own functions that are given the key. */
-function listKeyPassers(
-  file: OpenFile,
-  { command, effect }: TracedCommand,
-  pattern: string | null,
-): KeyPasser[] {
+/** The call that leaves the file, and those of the file's own functions that are given the key or a literal part of it. */
+function listKeyPassers(file: OpenFile, { command, effect }: TracedCommand, pattern: string | null): Node[] {
   const { ast } = file.facts().sourceCode;
   const isPartOfKey = (value: Value): boolean =>
     value.kind === 'constant' &&
@@ -71,14 +61,13 @@ function listKeyPassers(
     value.kind === 'template' ? [value, ...value.parts.flatMap(withParts)] : [value];
   const fieldsOf = (value: Value): Value[] =>
     value.kind === 'object' ? [...value.properties.values()] : [value];
-  const sites: KeyPasser[] = contains(ast, command.site) ? [] : [{ site: localSite(command) }];
+  const sites: Node[] = contains(ast, command.site) ? [] : [localSite(command)];
   for (let at = command.activation; at.caller; at = at.caller) {
     const { fn, site, args } = at;
     const isOwn = fn && site && contains(ast, fn) && command.callStack.includes(site);
     if (!isOwn || !contains(ast, site)) continue;
     const given = args.flatMap(fieldsOf).flatMap(withParts);
-    if (given.some(({ id }) => id === effect.key.id)) sites.push({ site });
-    else if (given.some(isPartOfKey)) sites.push({ site, passesPartOfKey: true });
+    if (given.some((value) => value.id === effect.key.id || isPartOfKey(value))) sites.push(site);
   }
   return sites;
 }

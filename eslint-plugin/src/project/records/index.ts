@@ -31,10 +31,6 @@ interface OutcomeWithReason<Status, Reason> {
 export interface Finding extends Location {
   /** With its prefix: `lockproof/no-blind-release`. */
   readonly rule: string;
-  /** The rules under which earlier releases may have reported it. */
-  readonly formerRules?: readonly string[];
-  /** The callers in which 0.6.0 reported this fault of a helper, apart from those that silence its rule. */
-  readonly formerFiles?: readonly string[];
   readonly messageId: string;
   readonly severity: 'error' | 'warning';
   /** Set on a suppressed finding whose rule is turned off. */
@@ -221,8 +217,6 @@ export interface HelperCall extends HelperReference {
   readonly reaches: readonly Location[];
   /** True for an acquire whose value does not tell two requests apart. */
   readonly hasWrongToken: boolean;
-  /** Set for a call within one file that passes only a literal part of the key. It is not listed while that part is unread. */
-  readonly passesPartOfKey?: true;
 }
 
 /** A function that acquires a lock, by itself or through others. Outside any function, it is the call. */

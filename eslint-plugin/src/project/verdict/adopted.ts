@@ -7,15 +7,13 @@ import { analyzeScript, effectName, keyName, type ScriptEffect } from 'lockproof
 import type { FileLock } from '../../locks/index.ts';
 import { findFile } from '../../semantic/sources.ts';
 import { distinct } from '../../support/groups.ts';
-import type { Node, Span } from '../../support/types.ts';
+import type { Node } from '../../support/types.ts';
 import type { OpenFile } from '../interfaces.ts';
 import { describeRun, idOfNode, listAcquireCalls, listRunsOfUsers, type Sighted } from './caller-runs.ts';
 
 export interface Adopted<D extends Defect> extends Pick<Sighted, 'expires' | 'fault' | 'values'> {
   readonly defect: D;
   readonly node: Node;
-  /** The places that would have the report otherwise. */
-  readonly callers: readonly Span[];
 }
 
 /** A fault is the helper's if each caller that comes to its home shows it. */
@@ -36,7 +34,7 @@ export function listAdopted<D extends Defect>(file: OpenFile, defect: D): Adopte
       ({ through, sightings }) => !through.includes(home) || sightings.some((each) => alike.includes(each)),
     );
     return node && isShownByAll && !hasOwnFinding(file, defect, home)
-      ? { defect, node, fault, expires, values, callers: alike.map(({ site }) => site) }
+      ? { defect, node, fault, expires, values }
       : [];
   });
 }

@@ -1,9 +1,8 @@
 /** What the runs of a helper's callers have shown, as plain records that outlive the callers' syntax trees. */
-import { localSite, meetsKey, type Command, type Finding, type Sighting } from 'lockproof-engine';
-import { contains } from 'lockproof-engine/syntax';
+import { meetsKey, type Command, type Finding, type Sighting } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.ts';
-import { findFile, spanOf, textOf } from '../../semantic/sources.ts';
-import type { Node, Span } from '../../support/types.ts';
+import { findFile, textOf } from '../../semantic/sources.ts';
+import type { Node } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
 import { stored } from '../../workspace/stored.ts';
 import { modelOf } from '../cache/source-file.ts';
@@ -12,8 +11,6 @@ import type { Model, OpenFile } from '../interfaces.ts';
 import { functionsAround } from '../../semantic/syntax/ast.ts';
 
 export interface Sighted extends Pick<Finding, 'confidence' | 'defect'> {
-  /** Where the caller's own file would report it. */
-  readonly site: Span;
   /** The id of the place in a helper that has to change. */
   readonly home: string | undefined;
   readonly fault: NonNullable<Finding['details']>['fault'] | undefined;
@@ -41,12 +38,10 @@ export function describeRun({ commands, sightings }: FileLock): CallerRun {
   return {
     through: [...new Set(commands.flatMap(({ command }) => command.callStack))].map(idOfNode),
     sightings: sightings.map((sighting) => {
-      const { defect, confidence, site, home, details, keyState, baselineTrace } = sighting;
-      const command = !contains(baselineTrace.context.program, site) && findCommand(sighting);
+      const { defect, confidence, home, details, keyState } = sighting;
       return {
         defect,
         confidence,
-        site: spanOf(command ? localSite(command) : site),
         home: home && idOfNode(home),
         fault: details?.fault,
         values: spellValues(sighting),

@@ -83,11 +83,13 @@ function printIncomplete({ result, terminal, texts: { check } }: Run): void {
 
 function printBaseline({ result: { baseline }, terminal, texts: { check } }: Run): void {
   if (!baseline) return;
-  const { file, written, old, repaired, pruned, renamed, kept = [] } = baseline;
+  const { file, written, old, repaired, pruned, renamed, outdated, kept = [] } = baseline;
   if (written !== null) terminal.say(check.baselineUpdated(file, written));
   else if (old > 0) terminal.say(check.baselineKnows(file, old));
   if (renamed) terminal.say(check.baselineRenamed(file, renamed));
   if (pruned) terminal.say(check.baselinePruned(file));
   else if (repaired > 0) terminal.say(check.baselineFixed(file, repaired));
+  if (outdated === 'kept') terminal.warn(check.baselineOutdated(file));
+  if (outdated === 'replaced') terminal.say(check.baselineUpgraded(file));
   for (const reason of kept) terminal.say(reason);
 }
