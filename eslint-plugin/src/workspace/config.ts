@@ -43,13 +43,14 @@ export function readConfig(store: FileStore, path: string, schema: Schema): Proj
   const [violation] = validate(json, schema);
   if (violation) throw new ConfigError(path, violation);
   const { preset = NO_CONFIG.preset, rules = {}, exclude, baseline, ...settings } = json as WrittenConfig;
-  const patterns = exclude?.map((each) => each.replace(/^(!?)\.\//, '$1/'));
-  const match = patterns && compilePatterns(dirname(path), patterns);
+  // macOS may spell an accent in a file's name as a separate character, and a name that is copied from there keeps that spelling.
+  const patterns = exclude?.map((each) => each.replace(/^(!?)\.\//, '$1/').normalize());
+  const match = patterns && compilePatterns(dirname(path).normalize(), patterns);
   return {
     preset,
     rules,
     settings,
-    excludes: (file) => match?.(file) === true,
+    excludes: (file) => match?.(file.normalize()) === true,
     baseline: baseline === undefined ? null : { file: resolve(dirname(path), baseline), namedIn: path },
   };
 }

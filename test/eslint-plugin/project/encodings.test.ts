@@ -52,6 +52,18 @@ test('a comment of a configuration may be in any encoding', async () => {
   expect((await summarize('a.js')).outcome).toMatchObject({ reason: 'excluded' });
 });
 
+test.each([
+  ['NFD', 'NFC'],
+  ['NFC', 'NFD'],
+])('an excluded name in %s matches the file in %s', async (written, saved) => {
+  const name = 'büro/größe.js'.normalize(saved);
+  const { summarize } = setUp({
+    [`${'büro'.normalize(saved)}/lockproof.config.json`]: CONFIG.normalize(written),
+    [name]: WRONG,
+  });
+  expect((await summarize(name)).outcome).toMatchObject({ reason: 'excluded' });
+});
+
 test('the other half of a lock is found in a UTF-16 file', async () => {
   const { findings } = setUp({
     'package.json': '{}',
