@@ -48,6 +48,43 @@ test('each harm follows the code of its own fault, and a separate EXPIRE is show
   ]);
 });
 
+test("a leak is not promised the token's fix, although that changes how its key is read", async () => {
+  const folder = project([...LINTER, 'lockproof'], {
+    'job.js': `${CLIENT}export class Pager {
+  lock(key, done) {
+    redis.set(key, 'on', 'EX', 20, 'NX', (error, reply) => {
+      if (error) return done(error);
+      if (reply === 'OK') return done(null, true);
+      return done(null, false);
+    });
+  }
+  unlock(key) {
+    redis.del(key, (error) => {
+      if (error) console.error(error);
+    });
+  }
+  page(text, key = null) {
+    this.lock(key, (error, isMine) => {
+      if (error || !isMine) return;
+      deliver(text).then(() => {
+        this.unlock(key);
+      });
+    });
+  }
+  keyOf(team, id) {
+    return 'page-lock:' + team + ':' + id;
+  }
+  async pageAll(alarms) {
+    for (const alarm of alarms) this.page(alarm.text, alarm.isLoud ? null : this.keyOf(alarm.team, alarm.id));
+  }
+}`,
+  });
+  const before = await checkJson(folder);
+  const left = (await checkJson(folder, '--fix')).findings.map(({ rule }) => rule);
+  expect(left).toEqual(['lockproof/require-release']);
+  expect(before.findings.filter(({ fixable }) => !fixable).map(({ rule }) => rule)).toEqual(left);
+});
+
 describe('a release that has a fix only once its acquire has NX', () => {
   const GET_THEN_SET = `if (await redis.exists('sweep:lock')) return;
   await redis.set('sweep:lock', 'on', 'EX', 90);

@@ -1,16 +1,21 @@
 /** The ends of fixes, to show and to compare. The fix of one request moves all others on its key, so it is planned once for all of them. */
-import { isDeepStrictEqual } from 'node:util';
 import type { Project } from '../../api/index.ts';
 import { findingId, type ReportedFinding } from './result.ts';
 
 type Preview = NonNullable<Awaited<ReturnType<Project['previewCompleteFix']>>>;
 type Findings = readonly [ReportedFinding, ...ReportedFinding[]];
 
+/** A fix may change how a finding's key is read, or move it to another function, so either one shows that it is left. */
 export const removesAll = (fix: Preview, findings: readonly ReportedFinding[]): boolean =>
   findings.every(
     ({ path, rule, within, keyPattern }) =>
       fix.files.some((file) => file.path === path) &&
-      !fix.left.some((left) => isDeepStrictEqual(left, { path, rule, within, keyPattern })),
+      !fix.left.some(
+        (left) =>
+          left.path === path &&
+          left.rule === rule &&
+          (left.within === within || left.keyPattern === keyPattern),
+      ),
   );
 
 /** It keeps its results, so use it only after the last fix has been applied. */
