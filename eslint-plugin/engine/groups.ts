@@ -24,7 +24,7 @@ interface Table<K, V> {
   set: (key: K, value: V) => unknown;
 }
 
-/** `Map.prototype.getOrInsertComputed`, which Node 20 lacks. */
+/** `Map.prototype.getOrInsertComputed`, which the editor's Node 24 lacks. */
 export function getOrInsert<K, V>(map: Table<K, V>, key: K, create: () => NoInfer<V>): V {
   let value = map.get(key);
   if (value === undefined) map.set(key, (value = create()));

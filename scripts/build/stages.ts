@@ -14,6 +14,7 @@ function runScript(path: string): void {
 /** npm lists the installed versions in `.package-lock.json`. */
 const TOOLS = [
   'scripts/build',
+  'group-by.d.ts',
   'tsconfig.base.json',
   'tsconfig.declarations.json',
   'package-lock.json',

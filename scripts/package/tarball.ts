@@ -1,6 +1,6 @@
 /** Packs a built workspace as a tarball that stands alone: with the licence, and without links into the repository. */
 import { cpSync } from 'node:fs';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { printShippedManifest } from '../build/manifest.ts';
@@ -25,18 +25,15 @@ async function npmPack(folder: string, ...args: string[]): Promise<Packed> {
 export async function packTarball(workspace: string, destination: string): Promise<string> {
   const source = join(root, workspace);
   const files = (await npmPack(source, '--dry-run')).files.map(({ path }) => path);
-  const staged = await mkdtemp(join(tmpdir(), 'lockproof-pack-'));
-  try {
-    for (const file of files) cpSync(join(source, file), join(staged, file));
-    await writeFile(join(staged, 'package.json'), printShippedManifest(source));
-    cpSync(join(root, 'LICENSE'), join(staged, 'LICENSE'));
-    for (const page of files.filter((file) => file.endsWith('.md'))) {
-      const text = await readFile(join(staged, page), 'utf8');
-      await writeFile(join(staged, page), removeDeadLinks(page, text, files));
-    }
-    const { filename } = await npmPack(staged, '--ignore-scripts', '--pack-destination', destination);
-    return join(destination, filename);
-  } finally {
-    await rm(staged, { recursive: true, force: true });
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'lockproof-pack-'));
+  const staged = folder.path;
+  for (const file of files) cpSync(join(source, file), join(staged, file));
+  await writeFile(join(staged, 'package.json'), printShippedManifest(source));
+  cpSync(join(root, 'LICENSE'), join(staged, 'LICENSE'));
+  for (const page of files.filter((file) => file.endsWith('.md'))) {
+    const text = await readFile(join(staged, page), 'utf8');
+    await writeFile(join(staged, page), removeDeadLinks(page, text, files));
   }
+  const { filename } = await npmPack(staged, '--ignore-scripts', '--pack-destination', destination);
+  return join(destination, filename);
 }

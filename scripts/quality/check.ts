@@ -1,6 +1,6 @@
 /** Runs the built command on a checkout, without running any code of that checkout. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -22,11 +22,8 @@ export async function withCopy<Result>(
   checkout: string,
   use: (copy: string) => Result | Promise<Result>,
 ): Promise<Result> {
-  const copy = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-quality-')));
-  try {
-    cpSync(checkout, copy, { recursive: true });
-    return await use(copy);
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'lockproof-quality-'));
+  const copy = realpathSync(folder.path);
+  cpSync(checkout, copy, { recursive: true });
+  return await use(copy);
 }

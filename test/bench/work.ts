@@ -11,7 +11,6 @@ import { existsSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Work } from '../../eslint-plugin/src/project/cache/work.ts';
-import { groupBy } from '../../eslint-plugin/src/support/groups.ts';
 import { check, lockproofHere } from '../eslint-plugin/cli/lockproof.ts';
 import { buildProject } from '../support/project.ts';
 import { recordResults, recordWork, sumWork } from '../support/work.ts';
@@ -31,7 +30,7 @@ const { values, positionals } = parseArgs({
 });
 
 function printBy(work: readonly Work[], nameOf: (item: Work) => string): void {
-  const rows = Array.from(groupBy(work, nameOf), ([name, items]) => [name, sumWork(items)] as const);
+  const rows = Array.from(Map.groupBy(work, nameOf), ([name, items]) => [name, sumWork(items)] as const);
   rows.sort(([, a], [, b]) => b.steps - a.steps);
   console.table({ ...Object.fromEntries(rows.slice(0, MAX_ROWS)), total: sumWork(work) });
 }

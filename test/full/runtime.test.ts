@@ -121,15 +121,15 @@ test('a CommonJS project under NestJS, compiled by tsc', async () => {
     'rxjs@7',
     'ioredis@5',
     'typescript@5.9',
-    '@types/node@20',
+    '@types/node@26',
     tarball,
   ]);
   await run(process.execPath, ['node_modules/typescript/bin/tsc'], { cwd: path });
   expect(await start(path, 'dist/main.js')).toEqual(HELD_AND_GIVEN_BACK);
 });
 
-// The fixes of earlier releases have imported the runtime in projects on Node 20 or later.
-describe.each(['20.19', '22', '24', '26'])('on Node %s', (version) => {
+// VS Code and other Electron programs still run on Node 24.
+describe.each(['24', '26'])('on Node %s', (version) => {
   test('ES modules and CommonJS take a lock and give it back', async () => {
     const path = join(folder, `node-${version}`);
     writeProject(path, 'module', { 'esm.js': ESM, 'commonjs.cjs': COMMONJS });

@@ -3,7 +3,6 @@ import { callStack } from '../explore/call-stack.ts';
 import { creationKind } from '../explore/commands.ts';
 import { readBeforeAcquire } from '../explore/trace-queries.ts';
 import type { Trace } from '../explore/trace.ts';
-import { groupBy } from '../groups.ts';
 import type { Branch } from '../interpreter/run.ts';
 import { isCallResult, isClock, leavesOf, somePart } from '../interpreter/values.ts';
 import { hasLockWord } from '../knowledge/vocabulary.ts';
@@ -23,7 +22,7 @@ export interface WrittenKey {
 /** The patterns with a literal part that the runs set. A pattern is data only if every write of it is. */
 export function listWrittenKeys(traces: readonly Trace[]): WrittenKey[] {
   const writes = traces.flatMap((trace) => trace.server.acquired.map((keyState) => ({ keyState, trace })));
-  return [...groupBy(writes, ({ keyState }) => sharedPattern(keyState.pattern))].flatMap(
+  return [...Map.groupBy(writes, ({ keyState }) => sharedPattern(keyState.pattern))].flatMap(
     ([pattern, alike]) => {
       if (pattern === null) return [];
       const isData = alike.every(({ keyState, trace }) => isSetAsData(keyState, trace));

@@ -15,7 +15,6 @@ import { isSectionOfOtherFile } from '../explore/called-sections.ts';
 import { creationKind } from '../explore/commands.ts';
 import { withLockBudget } from '../explore/path.ts';
 import { localSite } from '../explore/sites.ts';
-import { groupBy } from '../groups.ts';
 import { BASES, type Basis } from '../knowledge/basis.ts';
 import { obligationRefutedBy } from '../knowledge/defects.ts';
 import { isSameKey } from '../lock/key.ts';
@@ -116,7 +115,7 @@ function record(outcome: Outcome, collector: FindingCollector): void {
 
 function groupByRequest(keys: readonly ClassifiedKey[], collector: FindingCollector): Request[] {
   const neighbours = keys.map((key) => openSection(collector.contextFor(key)));
-  const groups = groupBy(neighbours, ({ keyState }) =>
+  const groups = Map.groupBy(neighbours, ({ keyState }) =>
     [isAcquiredElsewhere(keyState), idOfCaller(keyState)].join(),
   );
   const overlapped = new Set([...collector.overlaps.keys()].map(({ acquire }) => localSite(acquire)));

@@ -2,7 +2,6 @@
 import { isSameLanguage } from '../fixes/repairs/previews.ts';
 import { rewritesCommands } from '../fixes/repairs/table.ts';
 import { RULE_PREFIX } from '../rules/prefix.ts';
-import { groupBy } from '../support/groups.ts';
 import { compareLocations, idOfLocation } from '../project/verdict/fragments.ts';
 import type { Finding, Location, Lock } from '../project/records/index.ts';
 
@@ -60,7 +59,7 @@ export const compareUrgency = (a: Finding, b: Finding): number =>
 
 /** Splits the findings of joined defects into the faults that each need an explanation, the most urgent first. */
 export const splitByFault = <Item extends Finding>(findings: readonly Item[]): [Item, ...Item[]][] =>
-  [...groupBy(findings, (finding) => familyOf(finding) ?? finding.rule).values()].sort(([a], [b]) =>
+  [...Map.groupBy(findings, (finding) => familyOf(finding) ?? finding.rule).values()].sort(([a], [b]) =>
     compareUrgency(a, b),
   );
 
@@ -77,7 +76,7 @@ export function groupDefects<Item extends Finding>(
   findings: readonly Item[],
   locks: readonly Lock[],
 ): Defect<Item>[] {
-  const inHelpers = groupBy(
+  const inHelpers = Map.groupBy(
     findings.filter((finding) => !finding.cause),
     ({ path }) => path,
   );
@@ -89,8 +88,8 @@ export function groupDefects<Item extends Finding>(
     );
     return reported.find(({ range }) => range[0] === cause?.range[0]) ?? reported[0];
   };
-  const groups = new Set(groupBy(findings, (finding) => groupOf(findCause(finding) ?? finding)).values());
-  const byLock = groupBy([...groups], ([{ lockId }]) => lockId);
+  const groups = new Set(Map.groupBy(findings, (finding) => groupOf(findCause(finding) ?? finding)).values());
+  const byLock = Map.groupBy([...groups], ([{ lockId }]) => lockId);
   // The token is at the acquire, which may be apart from the release: in another file, or one of several.
   for (const tokens of [...groups].filter((group) => group[0].lockId !== null && group.every(isAboutToken))) {
     const [{ lockId, path }] = tokens;
@@ -105,7 +104,7 @@ export function groupDefects<Item extends Finding>(
     if (release) groups.delete(tokens);
   }
   mergeByOrigin(groups);
-  const affected = groupBy(
+  const affected = Map.groupBy(
     locks.flatMap((lock) => lock.findings.map((finding) => ({ finding, lock }))),
     ({ finding }) => idOf(finding),
   );
@@ -171,7 +170,7 @@ export function joinByRepair<Item extends Finding>(defects: readonly Defect<Item
 /** A token that one line makes or keeps for many locks is one defect. So is a `catch` that swallows their refusals. */
 function mergeByOrigin<Item extends Finding>(groups: Set<[Item, ...Item[]]>): void {
   const shared = [...groups].filter((group) => group.every(({ origin }) => origin));
-  for (const [kept, ...others] of groupBy(
+  for (const [kept, ...others] of Map.groupBy(
     shared,
     ([{ origin }]) => origin && idOfLocation(origin),
   ).values()) {

@@ -1,7 +1,6 @@
 /** Stores a project's results between runs, and passes them between threads. The host's configuration of each file is an input too. */
 import type { Model } from '../project/interfaces.ts';
 import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.ts';
-import { groupBy } from '../support/groups.ts';
 import type { CacheFile } from '../workspace/cache-file.ts';
 import { inputOfSettings } from '../workspace/inputs.ts';
 import { LAYOUT } from '../workspace/store.ts';
@@ -64,7 +63,7 @@ export class ProjectCache {
   private takeSnapshot(): Uint8Array | null {
     if (!this.file) return null;
     return takeSnapshot(this.model.workspace, [this.model], (): ConfiguredPaths =>
-      groupBy([...this.listConfigured()], (path) => this.describeConfig(path)),
+      Map.groupBy([...this.listConfigured()], (path) => this.describeConfig(path)),
     );
   }
 

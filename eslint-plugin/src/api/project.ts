@@ -12,7 +12,6 @@ import { describeChange } from '../project/cache/dependents.ts';
 import { joinLock, omitHelpers } from '../project/verdict/join.ts';
 import type { FileSummary, Finding, Lock } from '../project/records/index.ts';
 import { resolveRule } from '../rules/levels.ts';
-import { groupBy } from '../support/groups.ts';
 import type { Text } from '../support/text.ts';
 import type { Span } from '../support/types.ts';
 import { canonicalPath } from '../workspace/canonical-path.ts';
@@ -76,7 +75,7 @@ export class Project {
       byPath.get(path) ?? summarizeFile(this.session.requestFor(path), asksCallers);
     const fragments = [...byPath.keys()].sort().flatMap((path) => summaryOf(path).locks);
     const locks: Lock[] = [];
-    for (const group of groupBy(fragments, ({ id }) => id).values()) {
+    for (const group of Map.groupBy(fragments, ({ id }) => id).values()) {
       const lock = await this.session.run(group[0].uses[0]?.path, options, () =>
         joinLock(this.session.model, group, summaryOf),
       );

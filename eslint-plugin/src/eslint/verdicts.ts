@@ -6,7 +6,6 @@ import { listLockImporters } from '../project/helpers/lock-importers.ts';
 import type { Model } from '../project/interfaces.ts';
 import type { FileSummary, Lock } from '../project/records/index.ts';
 import type { Verdicts } from '../rules/define-rule.ts';
-import { groupBy } from '../support/groups.ts';
 
 export function judgeFile(model: Model, linted: string): Verdicts {
   const summaryOf = (path: string, asksCallers?: boolean): FileSummary => {
@@ -18,7 +17,7 @@ export function judgeFile(model: Model, linted: string): Verdicts {
   };
   const locksIn = (paths: readonly string[]): Lock[] => {
     const fragments = paths.toSorted().flatMap((path) => summaryOf(path).locks);
-    const groups = [...groupBy(fragments, ({ id }) => id).values()];
+    const groups = [...Map.groupBy(fragments, ({ id }) => id).values()];
     return omitHelpers(groups.flatMap((group) => joinLock(model, group, summaryOf) ?? []));
   };
   const own = locksIn([linted]);

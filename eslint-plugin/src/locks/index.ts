@@ -21,7 +21,7 @@ import {
   type TimeToLive,
   type Trace,
 } from 'lockproof-engine';
-import { addTo, groupBy } from '../support/groups.ts';
+import { addTo } from '../support/groups.ts';
 import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileFacts } from '../semantic/redis/file.ts';
@@ -124,7 +124,7 @@ export function findLocks(file: FileFacts, host: Host, earlier?: Locks): Locks {
   const findings = withOmittedTokens(analysis, file.sourceCode.ast).flatMap(
     ({ finding, cause }) => locate(finding, cause) ?? [],
   );
-  const byCommand = groupBy(commands, ({ command }) => command);
+  const byCommand = Map.groupBy(commands, ({ command }) => command);
   return {
     analysis,
     locks,
@@ -175,8 +175,8 @@ function isSameLock({ keyState: a }: LockOnPath, { keyState: b }: LockOnPath): b
 
 /** The paths of each lock. */
 const groupPaths = (paths: readonly LockOnPath[]): Paths[] =>
-  [...groupBy(paths, startOf).values()].flatMap((started) => [
-    ...groupBy(started, (path) => started.find((first) => isSameLock(first, path))).values(),
+  [...Map.groupBy(paths, startOf).values()].flatMap((started) => [
+    ...Map.groupBy(started, (path) => started.find((first) => isSameLock(first, path))).values(),
   ]);
 
 /** An acquire that takes any key, but is only released under the key that one of its callers passes, is that caller's lock. */
@@ -188,9 +188,9 @@ function findMainPath(paths: Paths): LockOnPath {
 }
 
 const indexResults = ({ findings, sightings, bases }: AnalysisResult) => ({
-  findings: groupBy(findings, ({ keyState }) => keyState),
-  sightings: groupBy(sightings, ({ keyState }) => keyState),
-  bases: groupBy(bases, ({ keyState }) => localSite(keyState.acquire)),
+  findings: Map.groupBy(findings, ({ keyState }) => keyState),
+  sightings: Map.groupBy(sightings, ({ keyState }) => keyState),
+  bases: Map.groupBy(bases, ({ keyState }) => localSite(keyState.acquire)),
 });
 
 type Results = ReturnType<typeof indexResults>;

@@ -15,7 +15,6 @@ import type { TextFilter } from '../workspace/source-index.ts';
 import type { FileFacts } from './redis/file.ts';
 import { FILE, IMPORTS, PROJECT, type Reach } from './reach.ts';
 import { defineFacts } from '../workspace/text-facts.ts';
-import { groupBy } from '../support/groups.ts';
 import type { RedisCommand } from './redis/commands.ts';
 
 export interface SourceFile extends ParsedFile {
@@ -119,7 +118,7 @@ export const nodesOfType = <Type extends `${Node['type']}`>(
 /** The identifiers, literals, members and properties of a program or a class, by their `propertyName`, in source order. */
 export const nodesByName: (root: Node) => ReadonlyMap<string | null, readonly Node[]> = defineScan(
   'nodes by name',
-  (root: Node) => groupBy(nodesIn(root), propertyName),
+  (root: Node) => Map.groupBy(nodesIn(root), propertyName),
 );
 
 /** Null for a file in another language than that of `from`, or one that does not parse. */

@@ -1,7 +1,6 @@
 /** Matches paths against patterns in the format of `.gitignore`. */
 import { join, sep } from 'node:path';
 import { tracked } from 'lockproof-engine/caches';
-import { escapeRegExp } from '../support/regexp.ts';
 import { vendor } from '../support/vendor.ts';
 
 /** True if a path is ignored, false if a `!` pattern includes it again, null if no pattern matches. Folders end in a slash. */
@@ -32,7 +31,7 @@ function toNecessaryText(pattern: string): string | null {
   return parts
     .filter(({ length }) => length > 1)
     .slice(-2)
-    .map(escapeRegExp)
+    .map((part) => RegExp.escape(part))
     .join('.*');
 }
 

@@ -1,5 +1,5 @@
 /** Lockproof's verdict on a program, with the default preset. */
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, realpathSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createProject, type Finding, type Lock } from 'eslint-plugin-lockproof/project';
@@ -20,20 +20,17 @@ const MANIFEST = {
 
 /** Each program gets a new project, so that a verdict does not depend on the programs before it. */
 export async function analyse(files: Files): Promise<Verdict> {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-differential-')));
-  try {
-    const sources = Object.entries(withClients(files));
-    writeFileSync(join(root, 'package.json'), JSON.stringify(MANIFEST));
-    for (const [name, text] of sources) writeFileSync(join(root, name), text);
-    const project = createProject({ root, language: 'en' });
-    const summaries = await Promise.all(sources.map(([name]) => project.summarize(join(root, name))));
-    return toVerdict(
-      await project.locks(summaries),
-      summaries.flatMap(({ findings }) => findings),
-    );
-  } finally {
-    rmSync(root, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'lockproof-differential-'));
+  const root = realpathSync(folder.path);
+  const sources = Object.entries(withClients(files));
+  writeFileSync(join(root, 'package.json'), JSON.stringify(MANIFEST));
+  for (const [name, text] of sources) writeFileSync(join(root, name), text);
+  const project = createProject({ root, language: 'en' });
+  const summaries = await Promise.all(sources.map(([name]) => project.summarize(join(root, name))));
+  return toVerdict(
+    await project.locks(summaries),
+    summaries.flatMap(({ findings }) => findings),
+  );
 }
 
 function toVerdict(locks: readonly Lock[], findings: readonly Finding[]): Verdict {

@@ -19,7 +19,7 @@ export async function quickInput(page: Page, key: string, text: string): Promise
 
 /** The row of the open quick input with exactly this label. @param state `.focused` for the one that Enter takes */
 export function quickInputRow(page: Page, label: string, state = ''): Locator {
-  const exact = new RegExp(`^\\s*${label.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}\\s*$`);
+  const exact = new RegExp(`^\\s*${RegExp.escape(label)}\\s*$`);
   const rows = page.locator(`${WIDGET} .quick-input-list .monaco-list-row${state}`);
   return rows.filter({ has: page.locator('.label-name', { hasText: exact }) }).first();
 }

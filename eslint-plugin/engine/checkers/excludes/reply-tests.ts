@@ -34,7 +34,7 @@ function doesMore(events: readonly TraceEvent[], others: readonly TraceEvent[]):
   const idOf = ({ kind, id, site }: TraceEvent): string | [] =>
     kind === 'call' ? `${site.range[0]} ${id}` : kind === 'return' ? id : [];
   const [more, fewer] = [new Set(events.flatMap(idOf)), new Set(others.flatMap(idOf))];
-  return more.size > fewer.size && [...fewer].every((id) => more.has(id));
+  return more.size > fewer.size && fewer.isSubsetOf(more);
 }
 
 /** True if the comparison matches some possible replies and not others. */

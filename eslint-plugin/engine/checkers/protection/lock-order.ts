@@ -1,5 +1,4 @@
 /** Reports two locks that one path acquires as X, Y and another as Y, X. Each request then holds what the other needs. */
-import { groupBy } from '../../groups.ts';
 import { derivesFrom, leavesOf } from '../../interpreter/values.ts';
 import { isSpecificPattern } from '../../models/redis/keys.ts';
 import { lastName } from '../../syntax.ts';
@@ -34,7 +33,7 @@ export function checkLockOrder(sections: readonly Section[]): void {
 
 function findNestings(sections: readonly Section[]): Nesting[] {
   const released = sections.filter(({ release, keyState }) => release && isSpecificPattern(keyState.pattern));
-  return [...groupBy(released, ({ baselineTrace }) => baselineTrace).values()]
+  return [...Map.groupBy(released, ({ baselineTrace }) => baselineTrace).values()]
     .flatMap((group) =>
       group.flatMap((inner) => {
         const held = group.filter((outer) => isAcquiredInside(outer, inner.keyState.acquire));

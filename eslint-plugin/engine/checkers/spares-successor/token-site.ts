@@ -2,7 +2,6 @@
 import { argumentsOf } from '../../explore/arguments.ts';
 import { callStack } from '../../explore/call-stack.ts';
 import { blameSite, localSite } from '../../explore/sites.ts';
-import { groupBy } from '../../groups.ts';
 import { derivesFrom } from '../../interpreter/values.ts';
 import { isRawMethod } from '../../knowledge/command-aliases.ts';
 import { listVariableParts } from '../../lock/stored-value.ts';
@@ -81,7 +80,7 @@ function findConstructorArgument({ value, acquire }: KeyState): Pick<Report, 'si
 const idOf = (value: unknown): string => `${typeof value} ${String(value)}`;
 
 const literalsIn = defineScan('literals by value', (root: Node) =>
-  groupBy(nodesOfType(root, 'Literal'), ({ value }) => idOf(value)),
+  Map.groupBy(nodesOfType(root, 'Literal'), ({ value }) => idOf(value)),
 );
 
 const nameAt = (node: Node | undefined): string | null => {

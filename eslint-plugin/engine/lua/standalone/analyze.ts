@@ -1,6 +1,5 @@
 /** Analyses a script without its caller: explores its paths, and finds the changes that no ownership check guards. */
 import { pure } from '../../caches.ts';
-import { groupBy } from '../../groups.ts';
 import { ignoreThrown } from '../../interpreter/flow.ts';
 import { unknown } from '../../interpreter/values.ts';
 import { commandSpec } from '../../knowledge/commands.ts';
@@ -65,7 +64,7 @@ export const analyzeScript = pure((text): ScriptAnalysis => {
   const notes = notesOnKeys(parse.comments);
   const effects: ScriptEffect[] = [];
   const acquisitions: ScriptAnalysis['acquisitions'][number][] = [];
-  for (const group of groupBy(mutations, ({ id }) => id).values()) {
+  for (const group of Map.groupBy(mutations, ({ id }) => id).values()) {
     const [first] = group;
     const { id, command, range, variable } = first;
     const has = (wanted: Mutation['mode']): boolean => group.some(({ mode }) => mode === wanted);

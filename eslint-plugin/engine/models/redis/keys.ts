@@ -89,8 +89,6 @@ export function dependsOnInput(value: Value, depth = 5): boolean {
   return false;
 }
 
-const escape = (text: string): string => text.replaceAll(/[.+?^${}()|[\]\\]/g, String.raw`\$&`);
-
 /**
  * True if the model may let a command with one pattern find a key with the other. That selects the runs to try, and does not show that
  * two keys are the same, which `lock/key.ts` decides. Apart from a lone `*`, two different patterns with wildcards never match.
@@ -141,7 +139,7 @@ const globMatcherOf = pure((glob) => {
     if (token.startsWith('*')) return '.*';
     if (token === '?') return `${NO_PLACEHOLDER}.`;
     if (token.length > 2) return NO_PLACEHOLDER + token.replaceAll(/\w-\w/g, inAscendingOrder);
-    return token.endsWith('*') ? String.raw`\*` : escape(token.slice(-1));
+    return RegExp.escape(token.slice(-1));
   });
   return new RegExp(`^${source}$`, 's');
 });

@@ -337,7 +337,7 @@ export class Server {
     const first = this.commands.length;
     this.transaction = [first, first + length];
     this.interleave(first, first + length);
-    const isFree = ![...this.watched].some((symbolicKey) => this.changed.has(symbolicKey));
+    const isFree = this.watched.isDisjointFrom(this.changed);
     this.unwatch();
     return isFree;
   }

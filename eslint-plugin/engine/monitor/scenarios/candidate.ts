@@ -66,7 +66,7 @@ function addCallers(candidate: Candidate, stops: readonly Part[], path: Section,
   const { context } = leader;
   if (depth === 0 || listRecurring(exclusive, leader).length > 0) return candidate;
   const state = listState(candidate);
-  const entered = new Set([...leader.run.entered, ...follower.run.entered]);
+  const entered = leader.run.entered.union(follower.run.entered);
   const gates = depth === MAX_CALLER_DEPTH ? listGates(path) : [];
   const wider = widenParts(parts, { state, gates, entered, stops }, context);
   const followed = [...state, ...parts.filter(({ role }) => role === 'reader')];

@@ -8,7 +8,6 @@ import { sep } from 'node:path';
 import { tracked } from 'lockproof-engine/caches';
 import { firstFileOf } from '../../project/cache/keys.ts';
 import type { Model } from '../../project/interfaces.ts';
-import { groupBy } from '../../support/groups.ts';
 import { stored } from '../../workspace/stored.ts';
 import { containsWords } from '../../workspace/words.ts';
 import type { Caller } from './callers.ts';
@@ -40,7 +39,7 @@ const listClues = tracked((entries: readonly Entry[]) => {
       ...calls.map((call) => ({ ...call, word: within })),
     ];
   });
-  return groupBy(clues, ({ file }) => file);
+  return Map.groupBy(clues, ({ file }) => file);
 });
 
 const listRecordedFiles = tracked((entries: readonly Entry[]) => [

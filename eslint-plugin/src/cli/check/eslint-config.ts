@@ -6,7 +6,6 @@ import { createConfigFinder, readLevels } from '../eslint-levels.ts';
 import { createEslint, describeConfigError } from '../eslint.ts';
 import type { Texts } from '../texts.ts';
 import { outcomeOf, type FileOutcome } from './result.ts';
-import { groupBy } from '../../support/groups.ts';
 
 export interface EslintConfigs {
   /** By source file, and by the folder of each configuration file for the sources that were not listed. */
@@ -17,7 +16,7 @@ export interface EslintConfigs {
 export async function readEslintConfigs(files: readonly string[], { check }: Texts): Promise<EslintConfigs> {
   const configs = new Map<string, HostConfig>();
   const failures: FileOutcome[] = [];
-  for (const [config, sources] of groupBy(files, createConfigFinder())) {
+  for (const [config, sources] of Map.groupBy(files, createConfigFinder())) {
     if (!config) continue;
     const { path, kind } = config;
     try {

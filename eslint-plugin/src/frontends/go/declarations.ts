@@ -11,7 +11,6 @@ import { lowerDeclaration } from './statements.ts';
 import { lowerClass } from './types.ts';
 import { initialGlobalValue } from './values.ts';
 import { field, childrenOf, type Syntax } from '../syntax.ts';
-import { groupBy } from '../../support/groups.ts';
 import { exportNode } from '../declarations.ts';
 
 export function lowerGo(root: Syntax, tree: Tree, context: SourceContext): Node[] {
@@ -28,7 +27,7 @@ export function lowerGo(root: Syntax, tree: Tree, context: SourceContext): Node[
     }
   });
   const methods = childrenOf(root).filter(({ type }) => type === 'method_declaration');
-  const members = groupBy(methods, (method) => receiverOf(method).type);
+  const members = Map.groupBy(methods, (method) => receiverOf(method).type);
   const classes = [...file.types.keys()].map((type) => lowerClass(type, members.get(type) ?? [], root, file));
   return [
     ...importsOf(root, file),

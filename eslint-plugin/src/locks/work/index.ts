@@ -10,7 +10,7 @@ import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { sourceOf } from '../../semantic/sources.ts';
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.ts';
-import { closureOf, distinct, groupBy } from '../../support/groups.ts';
+import { closureOf, distinct } from '../../support/groups.ts';
 import type { CallExpression, Node, Variable } from '../../support/types.ts';
 import type { FileLock, Locks } from '../index.ts';
 import { isAwaitedBy, settlesAfter } from './handoff.ts';
@@ -67,7 +67,7 @@ export const listUnreportedSections = tracked((locks: Locks): WorkSection[] => {
     const own = paths.filter(({ keyState }) =>
       lock.commands.some(({ command }) => command === keyState.acquire),
     );
-    return [...groupBy(own, findOwnersAcquire)].flatMap(([acquire, keys]) => {
+    return [...Map.groupBy(own, findOwnersAcquire)].flatMap(([acquire, keys]) => {
       if (!acquire || reported.some(({ finding }) => finding.site === acquire)) return [];
       const key =
         keys.find(showsItsChecks) ?? (keys.every((one) => needsRenewalToWrite(one, traces)) ? keys[0] : null);

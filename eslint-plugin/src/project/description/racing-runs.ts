@@ -13,7 +13,7 @@ import type { FileLock } from '../../locks/index.ts';
 import { functionsAround } from '../../semantic/syntax/ast.ts';
 import { callersOf } from '../../semantic/resolution/references.ts';
 import { fileOf, projectOf } from '../../semantic/sources.ts';
-import { distinct, groupBy } from '../../support/groups.ts';
+import { distinct } from '../../support/groups.ts';
 import type { Node } from '../../support/types.ts';
 import type { OpenFile } from '../interfaces.ts';
 import { findTracedUses, type JavaScriptUse } from './uses/index.ts';
@@ -40,7 +40,7 @@ export function* listRacingRuns(origin: OpenFile, call: Node, preferred?: string
   const climbed = new Set<Node>();
   for (let level = [call], depth = 0; depth <= MAX_WRAPPING_FILES + 1; depth++) {
     const unserved: Node[] = [];
-    for (const [path, calls] of groupBy(level, (node) => fileOf(node).path)) {
+    for (const [path, calls] of Map.groupBy(level, (node) => fileOf(node).path)) {
       const file = path === origin.path ? origin : origin.open(path);
       const runs = file ? listRunsIn(file, call) : [];
       if (!seen.has(path)) yield* runs;

@@ -8,7 +8,6 @@
  * The caller's text only selects it for a run. Whether the key is a lock is decided from that run.
  */
 import type { Helper } from 'lockproof-engine';
-import { escapeRegExp } from '../../support/regexp.ts';
 import { maySetAndDelete } from '../../workspace/prefilter.ts';
 import { defineFact } from '../../workspace/text-facts.ts';
 import type { CallText } from './call-text.ts';
@@ -37,9 +36,9 @@ const SET = 'p?set(?:[eE]x)?';
 
 /** True if a module declares a name, and sends one of the commands soon after. */
 const defines = (store: string, name: string, commands: string): boolean =>
-  new RegExp(String.raw`(?:exports\.|(?<![\w$.]))${escapeRegExp(name)}\b[^]{0,300}?\.(?:${commands})\(`).test(
-    store,
-  );
+  new RegExp(
+    String.raw`(?:exports\.|(?<![\w$.]))${RegExp.escape(name)}\b[^]{0,300}?\.(?:${commands})\(`,
+  ).test(store);
 
 /** A command has its role already. */
 const isCommand = (name: string): boolean => new RegExp(`^${SET}$`).test(name);

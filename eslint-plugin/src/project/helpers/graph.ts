@@ -7,7 +7,6 @@ import { listExportedHelpers, MAP_METHODS, type Helper, type SourceFile } from '
 import { markRead, untracked } from 'lockproof-engine/reads';
 import { addTo, closureOf, distinct } from '../../support/groups.ts';
 import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import { containsWords } from '../../workspace/words.ts';
 import { findAnnotation } from '../../semantic/syntax/annotations.ts';
 import { isScript } from '../../workspace/languages.ts';
@@ -262,7 +261,7 @@ export class HelperGraph implements Helpers {
     const helpers = [...this.modules.values()].flatMap((module) => module.helpers);
     const names = new Set(
       helpers.flatMap(({ name, holder }) =>
-        name === holder || MAP_METHODS.has(name) ? [] : escapeRegExp(name),
+        name === holder || MAP_METHODS.has(name) ? [] : RegExp.escape(name),
       ),
     );
     return new RegExp(

@@ -34,7 +34,6 @@ import { nodesByName, searchPrograms } from '../../semantic/sources.ts';
 import { calledOn, calleeName, isCallOf, stringValue } from '../../semantic/syntax/ast.ts';
 import { chainedCall, invocationOf, patternOf } from '../../semantic/syntax/functions.ts';
 import { bindingOf, readsOfName } from '../../semantic/syntax/variables.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import type { FunctionNode, Node } from '../../support/types.ts';
 import type { TextFilter } from '../../workspace/source-index.ts';
 import { matching } from '../../workspace/text-facts.ts';
@@ -112,7 +111,7 @@ const registeredAs = (from: Node, name: string): Definition[] =>
 
 /** A name such as `server` stands in most files, and few of them register it. */
 function mayRegister(name: string): TextFilter {
-  const word = escapeRegExp(name);
+  const word = RegExp.escape(name);
   return matching(new RegExp(String.raw`\(\s*.${word}.\s*,|\.${word}\s*=[^=]|register\([^]*\b${word}\b`));
 }
 

@@ -8,7 +8,6 @@ import { isLockFunctionName, isWrapperAcquireName } from 'lockproof-engine/vocab
 import { untracked } from 'lockproof-engine/reads';
 import { recursive } from '../../semantic/recursive.ts';
 import { fileOf, type SourceFile } from '../../semantic/sources.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import type { Node } from '../../support/types.ts';
 import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.ts';
 import { stored } from '../../workspace/stored.ts';
@@ -146,7 +145,7 @@ function listPairedCalls(text: string, { awaited, inFinally }: CallText): string
 const NAMES_NO_OBJECT = new Set(['', 'this', '()']);
 
 function declares(text: string, name: string, isMethod: boolean): boolean {
-  const word = String.raw`(?<![\w$.])${escapeRegExp(name)}(?![\w$])`;
+  const word = String.raw`(?<![\w$.])${RegExp.escape(name)}(?![\w$])`;
   const pattern = isMethod
     ? word
     : String.raw`(?:function|const|let|var|import) ${word}|${word}[^{}]{0,2000}\} (?:from|= require)`;

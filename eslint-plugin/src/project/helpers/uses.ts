@@ -24,7 +24,7 @@ import { classOf, functionOf, isOfThis } from '../../semantic/syntax/ast.ts';
 import { invocationOf, isInvocation } from '../../semantic/syntax/functions.ts';
 import { calledAs } from '../../semantic/syntax/place.ts';
 import { supertypesOf } from '../../semantic/types/contracts.ts';
-import { distinct, groupBy } from '../../support/groups.ts';
+import { distinct } from '../../support/groups.ts';
 import type { CallExpression, FunctionNode, Node, Span } from '../../support/types.ts';
 import { stored } from '../../workspace/stored.ts';
 import { modelOf } from '../cache/source-file.ts';
@@ -95,7 +95,7 @@ const askUses = stored(
 );
 
 const functionsByName = defineScan('functions by name', (program: Node) =>
-  groupBy(nodesIn(program).filter(isFunction), calledAs),
+  Map.groupBy(nodesIn(program).filter(isFunction), calledAs),
 );
 
 export function listNamed(model: Model, path: string, name: string | null): readonly FunctionNode[] {
@@ -154,7 +154,7 @@ function listCallsInBaseClasses(fn: FunctionNode) {
 }
 
 const callsOnThis = defineScan('calls on this', (type: Node) =>
-  groupBy<string | null, CallExpression>(
+  Map.groupBy<string | null, CallExpression>(
     nodesIn(type)
       .filter((node) => node.type === 'CallExpression')
       .filter(({ callee }) => isOfThis(callee)),

@@ -7,7 +7,6 @@ import { listKeyDefinitions } from '../../semantic/strings/key-definitions.ts';
 import { isScript } from '../../workspace/languages.ts';
 import { stored } from '../../workspace/stored.ts';
 import type { Model } from '../interfaces.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import { listMentions } from './mentions.ts';
 import { codeOf } from '../../frontends/parse/components.ts';
 import { defineFacts, findFact } from '../../workspace/text-facts.ts';
@@ -59,7 +58,7 @@ export const findKeyFiles = stored('key files', (model: Model, from: string, pat
 
 /** Saves parsing the many files that have a `lockKey` of their own. */
 const declares = (text: string, name: string): boolean =>
-  new RegExp(`\\b(?:const|let|function) ${escapeRegExp(name)}\\b`).test(text) && !text.includes(`.${name}`);
+  new RegExp(`\\b(?:const|let|function) ${RegExp.escape(name)}\\b`).test(text) && !text.includes(`.${name}`);
 
 /** A prefix and the key that is built from it have the same stem. */
 const stemOf = (pattern: string): string => pattern.replace(/[\W_]+$/, '');

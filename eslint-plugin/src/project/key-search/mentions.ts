@@ -5,7 +5,6 @@
 import { tracked } from 'lockproof-engine/caches';
 import { covers, isDistinctive, isListedBy, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
 import type { SourceFile } from '../../semantic/sources.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import type { Span } from '../../support/types.ts';
 import { isScript } from '../../workspace/languages.ts';
 import { stored } from '../../workspace/stored.ts';
@@ -223,7 +222,7 @@ const findForeignMentions = stored(
   ({ workspace }: Model, from: string, pattern: string): (Span & { readonly sendsGet: boolean })[] => {
     const parts = pattern.split('*').filter(isDistinctive);
     if (parts.length === 0) return [];
-    const spelling = new RegExp(`(?<![\\w:])${parts.map(escapeRegExp).join('.*')}`, 'g');
+    const spelling = new RegExp(`(?<![\\w:])${parts.map((part) => RegExp.escape(part)).join('.*')}`, 'g');
     return workspace
       .listForeignSources(from)
       .filter((path) => !workspace.isTest(path))
@@ -246,7 +245,7 @@ const OWN_REPORT = /"lockproof\/(?:no|require)-/;
 const askKeyInData = stored('key in data', ({ workspace }: Model, from: string, pattern: string): Span[] => {
   const parts = pattern.split('*').filter(isDistinctive);
   if (parts.length === 0) return [];
-  const whole = parts.map(escapeRegExp).join('\\S*');
+  const whole = parts.map((part) => RegExp.escape(part)).join('\\S*');
   // A single word is common, so it needs its separator, and must not be the name of a YAML field.
   const text =
     wordsOf(pattern).length > 1 ? `${whole.replace(/\\?\W$/, '')}(?![\\w-])` : `${whole}(?=[%{$<'"])`;
@@ -262,7 +261,7 @@ const askKeyInData = stored('key in data', ({ workspace }: Model, from: string, 
 export const findGetsOfName = (file: SourceFile, name: string): Span[] =>
   listTextFiles(file, name).flatMap((path) => {
     const text = file.project.textOf(path) ?? '';
-    return [...text.matchAll(new RegExp(`\\b${escapeRegExp(name)}\\b`, 'g'))].flatMap(({ index }) =>
+    return [...text.matchAll(new RegExp(`\\b${RegExp.escape(name)}\\b`, 'g'))].flatMap(({ index }) =>
       isInGet(text, index) ? pointAt(path, index) : [],
     );
   });

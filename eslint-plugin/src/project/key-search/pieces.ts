@@ -3,7 +3,6 @@ import { tracked } from 'lockproof-engine/caches';
 import { isDistinctive, isPieceOf, wordsOf } from 'lockproof-engine/key-patterns';
 import { defineScan } from 'lockproof-engine/scans';
 import { fileOf, limitSearch, nodesIn, openProgram, spanOf } from '../../semantic/sources.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import type { Node, Span } from '../../support/types.ts';
 import { isScript } from '../../workspace/languages.ts';
 import { stored } from '../../workspace/stored.ts';
@@ -130,7 +129,7 @@ function readPieces(model: Model, path: string, program: Node | null, search: Pi
 
 /** A bare word is common. It counts in a file that has the key's other words too, names it as a constant, or lists it with one. */
 function mayJoinWord(text: string, word: string, words: readonly string[]): boolean {
-  const quoted = `['"\`]${escapeRegExp(word)}['"\`]`;
+  const quoted = `['"\`]${RegExp.escape(word)}['"\`]`;
   const asConstant = `(?:^(?:export )?const |exports\\.|\\b(?=[A-Z][A-Z\\d_]+\\b))[\\w$]+ ?[:=] ${quoted}`;
   const between = '(?:, [\\w.]+){0,3}, ';
   const lowerCase = text.toLowerCase();

@@ -7,7 +7,7 @@ import { markRead } from 'lockproof-engine/reads';
 import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { TracedCommand } from '../../locks/index.ts';
 import { bindingOf, isReassigned } from '../../semantic/syntax/variables.ts';
-import { addTo, groupBy } from '../../support/groups.ts';
+import { addTo } from '../../support/groups.ts';
 import { fileOf, type SourceFile } from '../../semantic/sources.ts';
 import { isMemoryStore } from '../../semantic/redis/memory-stores.ts';
 import { calledOn, calleeName, unwrap } from '../../semantic/syntax/ast.ts';
@@ -71,7 +71,7 @@ const listTracedUses = stored('traced', (model: Model, path: string): [string, U
       trace.context,
     );
   return [
-    ...groupBy(
+    ...Map.groupBy(
       commands.filter((one) => !isOfCache(one)),
       patternOfKey,
     ),
@@ -110,7 +110,7 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
       listFollowedCalls(model, file.path);
       return calls.flatMap(describe);
     });
-  for (const [part, calls] of groupBy(file.facts().calls, (call) => findBodyAround(call) ?? call))
+  for (const [part, calls] of Map.groupBy(file.facts().calls, (call) => findBodyAround(call) ?? call))
     for (const [pattern, each] of typeof part === 'string' ? describeBody(part, calls) : describe(part))
       addTo(references, pattern, each);
   return references;

@@ -1,7 +1,6 @@
 /** Finds the tests that depend on a lock's value. Tests are not parsed, and may be in any language. */
 import { isDistinctive } from 'lockproof-engine/key-patterns';
 import type { SourceFile } from '../../semantic/sources.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import type { Span } from '../../support/types.ts';
 import { stored } from '../../workspace/stored.ts';
 import { firstFileOf } from '../cache/keys.ts';
@@ -23,7 +22,7 @@ const askTestsWith = stored('tests with', ({ workspace }: Model, from: string, w
 
 function searchTests(model: Model, own: string, pattern: string, value: string): Span[] {
   const { workspace } = model;
-  const quoted = `['"\`]${escapeRegExp(value)}['"\`]`;
+  const quoted = `['"\`]${RegExp.escape(value)}['"\`]`;
   const expectation = new RegExp(
     [
       `set\\w*\\)?\\s*\\.(?:to\\w*Called\\w*With|called\\w*With|assert_\\w*call\\w*)\\([^;]{0,200}?${quoted}`,
@@ -34,7 +33,7 @@ function searchTests(model: Model, own: string, pattern: string, value: string):
     ].join('|'),
     'i',
   );
-  const moduleName = escapeRegExp(/([\w.-]+)\.\w+$/.exec(own)?.[1] ?? own);
+  const moduleName = RegExp.escape(/([\w.-]+)\.\w+$/.exec(own)?.[1] ?? own);
   const importsModule = new RegExp(
     `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
   );

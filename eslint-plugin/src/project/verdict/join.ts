@@ -4,7 +4,7 @@ import { tracked } from 'lockproof-engine/caches';
 import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord, isGenericName, isStoringName } from 'lockproof-engine/vocabulary';
 import { locationOf } from '../../frontends/parse/lines.ts';
-import { distinct, groupBy } from '../../support/groups.ts';
+import { distinct } from '../../support/groups.ts';
 import { matchesGlob } from '../../support/regexp.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { Text } from '../../support/text.ts';
@@ -21,10 +21,10 @@ type SummaryOf = (path: string, asksCallers?: boolean) => FileSummary;
 
 const indexOf = tracked(({ findings, suppressed, locks, references }: FileSummary) => ({
   references: new Map(references),
-  findings: groupBy(findings, ({ lockId }) => lockId),
-  suppressed: groupBy(suppressed, ({ lockId }) => lockId),
-  fragments: groupBy(locks, ({ id }) => id),
-  byUse: groupBy(
+  findings: Map.groupBy(findings, ({ lockId }) => lockId),
+  suppressed: Map.groupBy(suppressed, ({ lockId }) => lockId),
+  fragments: Map.groupBy(locks, ({ id }) => id),
+  byUse: Map.groupBy(
     locks.flatMap((lock) => lock.uses.map((use) => ({ use, lock }))),
     ({ use }) => idOfLocation(use),
   ),
@@ -234,7 +234,7 @@ function hasOwnCaller({ acquirers, gaps }: Lock, others: readonly Lock[]): boole
  * findings and its gaps. It has either no key pattern, or only the prefix that the helper adds to its callers' keys.
  */
 export function omitHelpers(locks: readonly Lock[]): Lock[] {
-  const byCall = groupBy(
+  const byCall = Map.groupBy(
     locks.flatMap((lock) => listCalls(lock).map((call) => ({ call, lock }))),
     ({ call }) => idOfLocation(call),
   );

@@ -4,7 +4,6 @@ import { commandSpec } from 'lockproof-engine/commands';
 import { untracked } from 'lockproof-engine/reads';
 import { defineScan, registerScan } from 'lockproof-engine/scans';
 import { calledName } from 'lockproof-engine/syntax';
-import { groupBy } from '../../support/groups.ts';
 import type { CallExpression, Node, Program, SourceCode } from '../../support/types.ts';
 import { calledOn, calleeName } from '../syntax/ast.ts';
 import { commandName, commandReader, type RedisCommand } from './commands.ts';
@@ -47,7 +46,7 @@ export function collectFileFacts(file: SourceFile): () => FileFacts {
 /** The calls of a file, by the name of the function or method. */
 export const callsByName: (program: Program) => ReadonlyMap<string, readonly CallExpression[]> = defineScan(
   'calls',
-  (program: Program) => groupBy(listCalls(fileOf(program)), calledName),
+  (program: Program) => Map.groupBy(listCalls(fileOf(program)), calledName),
 );
 
 const scriptsIn = defineScan('scripts', (program: Program) => collectScripts(fileOf(program).calls));

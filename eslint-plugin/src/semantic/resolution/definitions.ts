@@ -1,6 +1,6 @@
 /** Flow-insensitive points-to analysis across files: what may an expression evaluate to? Declared types stand in for injected values. */
 import { tracked } from 'lockproof-engine/caches';
-import { distinct, groupBy } from '../../support/groups.ts';
+import { distinct } from '../../support/groups.ts';
 import { recursive } from '../recursive.ts';
 import {
   calledOn,
@@ -83,7 +83,7 @@ export const isSameDefinition = (one: Definition, other: Definition | undefined)
 /** Each caller adds its own copies, so a value that many functions pass on would multiply at every step. */
 export function withoutRepeats(definitions: readonly Definition[]): readonly Definition[] {
   if (definitions.length < 2) return definitions;
-  return [...groupBy(definitions, ({ node }) => node).values()].flatMap((alike) => distinct(alike, idOf));
+  return [...Map.groupBy(definitions, ({ node }) => node).values()].flatMap((alike) => distinct(alike, idOf));
 }
 
 export const valuesOf = (node: Node, reach = PROJECT): Definition[] =>

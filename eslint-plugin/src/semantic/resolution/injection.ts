@@ -7,7 +7,6 @@
  */
 import { defineScan } from 'lockproof-engine/scans';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { escapeRegExp } from '../../support/regexp.ts';
 import type { Node, TSESTree } from '../../support/types.ts';
 import { recursive } from '../recursive.ts';
 import { calleeName, isClass, propertyValue, stringValue, unwrap } from '../syntax/ast.ts';
@@ -76,7 +75,7 @@ function listSpellings(token: Node): string[] {
 }
 
 function mayProvide(word: string): RegExp {
-  const call = String.raw`\.(?:${REGISTERS.join('|')})(?:<[^(]*>)?\(\s*[\w.'"]*${escapeRegExp(word)}`;
+  const call = String.raw`\.(?:${REGISTERS.join('|')})(?:<[^(]*>)?\(\s*[\w.'"]*${RegExp.escape(word)}`;
   return new RegExp(`${RECIPES.join('|')}|${call}`);
 }
 

@@ -18,7 +18,7 @@ import {
 } from './definitions.ts';
 import { patternOf } from '../syntax/functions.ts';
 import { fileOf, nodesIn, openProgram, projectOf, sourceOf } from '../sources.ts';
-import { closureOf, getOrInsert, groupBy } from '../../support/groups.ts';
+import { closureOf, getOrInsert } from '../../support/groups.ts';
 import { FILE, type Reach } from '../reach.ts';
 
 const PACKAGE_NAME = /^(?:@[\w-]+\/)?\w/;
@@ -53,7 +53,7 @@ export function dottedNameOf(node: Node): string | null {
 
 /** A file's assignments, by the dotted name of their target. */
 const assignmentsIn = defineScan('assignments', (program: Node) =>
-  groupBy(
+  Map.groupBy(
     nodesIn(program).filter((node) => node.type === 'AssignmentExpression'),
     ({ left }) => dottedNameOf(left),
   ),
@@ -278,7 +278,7 @@ const fieldsOf = defineScan('fields', (owner: ClassNode) => {
       object.type === 'ThisExpression' || (object.type === 'Identifier' && object.name === owner.id?.name);
     return isOwn ? { field: node.left, value: node.right } : [];
   });
-  return groupBy(
+  return Map.groupBy(
     writes.filter(({ value }) => classOf(value) === owner),
     ({ field }) => propertyName(field),
   );

@@ -1,5 +1,4 @@
 /** Finds the code that treats a module's exports as a whole, and so would notice a further one. */
-import { escapeRegExp } from '../../support/regexp.ts';
 import type { Node } from '../../support/types.ts';
 import { manifestsAbove } from '../../workspace/manifests.ts';
 import { matching } from '../../workspace/text-facts.ts';
@@ -16,7 +15,7 @@ import { bindingOf, readsOf } from '../syntax/variables.ts';
  */
 export function isUsedOnlyByName({ path, project }: SourceFile): boolean {
   const name = moduleNameOf(path);
-  const ending = new RegExp(String.raw`/${escapeRegExp(name)}(?:/index)?(?:\.\w+)?\$?(?:['"\x60]|$)`);
+  const ending = new RegExp(String.raw`/${RegExp.escape(name)}(?:/index)?(?:\.\w+)?\$?(?:['"\x60]|$)`);
   if (manifestsAbove(path).some(({ json }) => ending.test(JSON.stringify(json.jest ?? null)))) return false;
   return limitSearch(project.filesContaining(name, matching(ending))).every((other) => {
     const program = project.parse(other)?.sourceCode.ast;

@@ -2,8 +2,6 @@
 import { propertyName } from 'lockproof-engine/syntax';
 import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
 import { defineScan } from 'lockproof-engine/scans';
-import { groupBy } from '../../support/groups.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import { stored } from '../../workspace/stored.ts';
 import { recursive } from '../recursive.ts';
 import { classOf, isCallOf, isClass, parentOf, wrapped } from '../syntax/ast.ts';
@@ -137,7 +135,7 @@ class ReferenceSearch {
 
 /** By the export or member that a node may refer to, so that a search does not walk the whole file. */
 const candidatesByName = defineScan('references', (program: Node) =>
-  groupBy(nodesIn(program), (node) => {
+  Map.groupBy(nodesIn(program), (node) => {
     if (node.type === 'MemberExpression' || node.type === 'Property') return propertyName(node);
     if (node.type === 'ExportSpecifier') return propertyName(node.local);
     if (node.type === 'ImportSpecifier') return propertyName(node.imported);
@@ -194,13 +192,13 @@ const searchQuickly = stored(
     const reach = { searches: true, tests: scope === 'with tests' };
     const paths = listNamingFiles({ path: home, project }, name, reach);
     if (paths.length <= MAX_FILES_PER_NAME) return paths;
-    const word = escapeRegExp(name);
-    const module = escapeRegExp(moduleNameOf(home));
+    const word = RegExp.escape(name);
+    const module = RegExp.escape(moduleNameOf(home));
     const hint = new RegExp(
       `/${module}(?:/index)?(?:\\.\\w+)?['"]|(?:lock|mutex|keys?|\\.${module})\\w*\\??\\.${word}\\b|import \\{[^}]*\\b${word}\\b`,
       'i',
     );
-    const filters = [hint, ...(owner ? [new RegExp(escapeRegExp(owner))] : [])].map(matching);
+    const filters = [hint, ...(owner ? [new RegExp(RegExp.escape(owner))] : [])].map(matching);
     return paths.filter((path) => path === home || filters.some((filter) => project.passes(path, filter)));
   },
 );

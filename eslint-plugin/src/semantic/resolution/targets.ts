@@ -5,7 +5,6 @@
  */
 import { defineScan } from 'lockproof-engine/scans';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { escapeRegExp } from '../../support/regexp.ts';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.ts';
 import { recursive } from '../recursive.ts';
 import { calledOn, calleeName, isCallOf, isClass, isOfThis, stringValue, unwrap } from '../syntax/ast.ts';
@@ -114,7 +113,7 @@ function listReplacements(
     valuesOf(
       object.type === 'MemberExpression' && propertyName(object) === 'prototype' ? object.object : object,
     ).some(({ node }) => node && holders.has(node));
-  const word = escapeRegExp(name);
+  const word = RegExp.escape(name);
   const pattern = new RegExp(
     String.raw`[.'"]${word}(?:['"]\])?\s*(?:\?\?|\|\|)?=(?![=>])|Object\.(?:assign|defineProperty)\([^;]*?(?<![.\w])${word}\b`,
   );

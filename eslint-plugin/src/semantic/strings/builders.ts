@@ -9,7 +9,6 @@ import {
   type FunctionNode,
 } from 'lockproof-engine/syntax';
 import { isKeyBuilderName } from 'lockproof-engine/vocabulary';
-import { escapeRegExp } from '../../support/regexp.ts';
 import { stored } from '../../workspace/stored.ts';
 import { matching } from '../../workspace/text-facts.ts';
 import type { CallExpression, Node } from '../../support/types.ts';
@@ -51,7 +50,7 @@ export function findSoleBuilder(call: CallExpression): FunctionNode | null {
 }
 
 const findDefiners = stored('definers of function', (project: Sources, name: string) => {
-  const definition = String.raw`(?<![\w$])${escapeRegExp(name)}\s*(?:\([^()]*\)\s*[:{]|[:=]\s*(?:async|function|\(|\w+\s*=>))`;
+  const definition = String.raw`(?<![\w$])${RegExp.escape(name)}\s*(?:\([^()]*\)\s*[:{]|[:=]\s*(?:async|function|\(|\w+\s*=>))`;
   return project
     .codeContaining(name, matching(new RegExp(definition)))
     .filter((path) => !project.isTest(path));

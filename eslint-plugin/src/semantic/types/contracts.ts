@@ -1,7 +1,6 @@
 /** The project's own type hierarchy: classes, the interfaces that they implement, and the declared types of object literals. */
 import { ancestorsOf, childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { closureOf } from '../../support/groups.ts';
-import { escapeRegExp } from '../../support/regexp.ts';
 import { recursive } from '../recursive.ts';
 import { classOf, functionOf, isClass, membersOf, wrapped } from '../syntax/ast.ts';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../../support/types.ts';
@@ -80,7 +79,7 @@ function searchHeirs(type: Node): Node[] {
   const search = (word: string, source: string): Node[] =>
     searchPrograms(type, word, matching(new RegExp(source)));
   const name = nameOfType(type);
-  const word = escapeRegExp(name ?? '');
+  const word = RegExp.escape(name ?? '');
   const found = name
     ? search(name, String.raw`${inherits(word)}|\b${word}(?: as|:) (\w+)[^]*${inherits('\\1')}`)
     : [];
@@ -88,7 +87,7 @@ function searchHeirs(type: Node): Node[] {
   if (!select([{ kind: 'module', node: sourceCode.ast }], 'default', FILE).some(({ node }) => node === type))
     return found;
   const module = moduleNameOf(path);
-  const imports = String.raw`\b(\w+)(?:, \{[^}]*\})? (?:from |= require\()['"][^'"]*\b${escapeRegExp(module)}\b`;
+  const imports = String.raw`\b(\w+)(?:, \{[^}]*\})? (?:from |= require\()['"][^'"]*\b${RegExp.escape(module)}\b`;
   return [...found, ...search(module, `${imports}[^]*${inherits('\\1')}`)];
 }
 
@@ -97,7 +96,7 @@ export const subtypesOf = (type: Node): Node[] => closureOf([type], listHeirs).s
 /** The object literals with a member of this name, in the files that contain a word. */
 export function searchLiterals(from: Node, word: string, name: string): TSESTree.ObjectExpression[] {
   // Most files that have the name only call the method.
-  const declares = new RegExp(`(?<![.\\w])${escapeRegExp(name)}['"\`]?\\]?\\s*[:(</,}]`);
+  const declares = new RegExp(`(?<![.\\w])${RegExp.escape(name)}['"\`]?\\]?\\s*[:(</,}]`);
   return searchPrograms(from, word, matching(declares))
     .flatMap((program) => nodesByName(program).get(name) ?? [])
     .flatMap((node) =>

@@ -57,7 +57,7 @@ export const splitPattern = (pattern: string): string[] =>
 /** Compiles a pattern as in the KEYS command: `*`, `?`, `[a-z]` and backslash escapes. */
 export function compileGlob(glob: string): RegExp {
   const source = glob.replace(/\*+|\?|\[[^\]\\]+\]|\\?(.)/gsu, (part, literal: string | undefined) => {
-    if (literal !== undefined) return literal.replace(/[\\^$.*+?()[\]{}|]/, '\\$&');
+    if (literal !== undefined) return RegExp.escape(literal);
     if (part === '?') return '.';
     return part.startsWith('*') ? '.*' : part;
   });

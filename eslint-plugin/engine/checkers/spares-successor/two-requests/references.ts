@@ -1,5 +1,4 @@
 /** How a file starts its own functions. */
-import { groupBy } from '../../../groups.ts';
 import { isIterationName } from '../../../knowledge/concurrency.ts';
 import { promiseUseOf } from '../../../lock/promise-use.ts';
 import { defineScan } from '../../../scans.ts';
@@ -19,7 +18,7 @@ import {
 
 /** For each name, where it occurs. */
 const findNames = defineScan('uses of names', (root: Node) =>
-  groupBy(nodesOfType(root, 'Identifier', 'PrivateIdentifier'), ({ name }) => name),
+  Map.groupBy(nodesOfType(root, 'Identifier', 'PrivateIdentifier'), ({ name }) => name),
 );
 
 /** Where the function's name occurs outside its body. A method's name stands for the whole `this.run`. */

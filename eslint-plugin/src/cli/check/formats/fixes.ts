@@ -1,5 +1,4 @@
 /** What `--fix` changed, or would change. */
-import { groupBy } from '../../../support/groups.ts';
 import { formatCommand } from '../../shared/invocation.ts';
 import { unifiedDiff } from '../../lines.ts';
 import { relativePath } from '../../shared/paths.ts';
@@ -30,7 +29,7 @@ export function printFixes(plan: FixPlan, run: Run): void {
     ({ kind, notes }) => options.fix === 'write' || kind === 'unsafe' || notes.length > 0,
   );
   // The steps that fix one lock are one line.
-  for (const steps of groupBy(
+  for (const steps of Map.groupBy(
     named,
     (fix) => `${fix.kind} ${fix.keyPattern ?? formatPosition(fix)}`,
   ).values()) {

@@ -1,6 +1,5 @@
 /** A code frame: source lines, with a label under each marked call. */
 import type { Location } from '../../../api/index.ts';
-import { groupBy } from '../../../support/groups.ts';
 import { widthOf, wrapped } from '../../shared/terminal.ts';
 import type { Run } from '../run.ts';
 import { formatPosition } from './wording.ts';
@@ -39,7 +38,7 @@ export const clip = (text: string, run: Run): string =>
 
 /** @param home the file that the entry names already; any other is named in the frame */
 export function drawFrame(labels: readonly Label[], home: string, run: Run): string[] {
-  const files = groupBy(labels, ({ path }) => path);
+  const files = Map.groupBy(labels, ({ path }) => path);
   return [...files].flatMap(([path, inFile]) => {
     const source = run.analyzer.project.read(path)?.text ?? '';
     const marks = inFile.map((label) => markLine(label, source)).sort((a, b) => a.range[0] - b.range[0]);

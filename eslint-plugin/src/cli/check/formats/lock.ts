@@ -1,6 +1,5 @@
 /** One entry of `--locks`. A passing lock has one line and its assumptions; any other also its commands, evidence and obligations. */
 import type { Basis, Finding, Gap, Lock, ObligationRow } from '../../../api/index.ts';
-import { groupBy } from '../../../support/groups.ts';
 import { wrapped } from '../../shared/terminal.ts';
 import { ruleName, verdictOf } from '../result.ts';
 import type { Run } from '../run.ts';
@@ -104,6 +103,6 @@ const describeBasis = ({ isAssumption, message }: Basis): string => `${isAssumpt
 const describeFinding = (finding: Finding): string => `${formatPosition(finding)}: ${ruleName(finding)}`;
 
 const describeGaps = (gaps: readonly Gap[]): string[] =>
-  [...groupBy(gaps, ({ message }) => message)].map(
+  [...Map.groupBy(gaps, ({ message }) => message)].map(
     ([message, places]) => `${[...new Set(places.map(formatPosition))].join(', ')}: ${message}`,
   );

@@ -7,7 +7,6 @@ import {
   type Location,
   type Lock,
 } from '../../../api/index.ts';
-import { groupBy } from '../../../support/groups.ts';
 import { formatCommand } from '../../shared/invocation.ts';
 import { relativePath } from '../../shared/paths.ts';
 import { singleLine, wrapped } from '../../shared/terminal.ts';
@@ -28,7 +27,7 @@ const MAX_NAMED_FILES = 6;
 
 /** Such as `lock.js:7, 17; jobs.js:40`. */
 export function formatPlaces(places: readonly Location[]): string {
-  const files = [...groupBy(places, ({ path }) => path)].map(([path, inFile]) => {
+  const files = [...Map.groupBy(places, ({ path }) => path)].map(([path, inFile]) => {
     const lines = [...new Set(inFile.map(({ line }) => line))].sort((a, b) => a - b);
     return `${formatPosition({ path })}:${lines.join(', ')}`;
   });

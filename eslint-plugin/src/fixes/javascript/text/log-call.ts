@@ -13,7 +13,6 @@ import { resolve } from '../../../semantic/resolution/values.ts';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { matching } from '../../../workspace/text-facts.ts';
-import { escapeRegExp } from '../../../support/regexp.ts';
 
 export const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
 
@@ -40,7 +39,7 @@ export function findMethod(model: CallExpression): string | null {
 /** True if the project calls `warn` on a logger of this name. */
 function warnsElsewhere(logger: Node): boolean {
   const call = `${propertyName(logger) ?? textOf(logger)}.warn(`;
-  return projectOf(logger).filesContaining('warn', matching(new RegExp(escapeRegExp(call)))).length > 0;
+  return projectOf(logger).filesContaining('warn', matching(new RegExp(RegExp.escape(call)))).length > 0;
 }
 
 /** The arguments in the form of the model. Null if the logger may require a tag or fields of its own. */

@@ -28,7 +28,6 @@ import {
 } from '../../../semantic/sources.ts';
 import { mayHaveType } from '../../../semantic/types/infer.ts';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.ts';
-import { groupBy } from '../../../support/groups.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { installedMajor } from '../../../workspace/packages.ts';
 import { isPrivate, membersNamed } from '../../../project/description/private-members.ts';
@@ -62,7 +61,7 @@ export function writeOwnWarning(at: Node, message: string): string | null {
     .filter(([call]) => isInScope(calledOn(call), at))
     .flat();
   const inScope = own.length > 0 ? own : listInheritedLogCalls(at);
-  const loggers = [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()];
+  const loggers = [...Map.groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()];
   const present = loggers.find(
     (calls) => isAlwaysSet(calledOn(calls[0]) ?? calls[0]) && calls.some((call) => showsPresence(call, at)),
   );
@@ -151,7 +150,7 @@ const listLogCalls = tracked((program: Node) => {
 
 /** By logger: the same text, read from the same variable or `this`. */
 const groupLogCalls = tracked((program: Node) => [
-  ...groupBy(listLogCalls(program), (call) => {
+  ...Map.groupBy(listLogCalls(program), (call) => {
     const root = rootOf(call.callee);
     const home = root.type === 'ThisExpression' ? holderOfThis(root) : bindingOf(root)?.identifiers[0];
     return `${textOf(calledOn(call) ?? call)} ${home?.range[0] ?? ''}`;

@@ -1,6 +1,5 @@
 /** Compares two versions of a script, declaration by declaration. It decides nothing: `index.ts` judges the differences. */
 import { membersIn, type Parts } from '../../../frontends/parse/parts.ts';
-import { groupBy } from '../../../support/groups.ts';
 import type { Node, Program, Range, TSESTree } from '../../../support/types.ts';
 import { countLeading } from '../../../frontends/parse/lines.ts';
 
@@ -101,7 +100,7 @@ type Lists = readonly [before: readonly Node[], after: readonly Node[]];
 
 function alignLists(sides: Sides, [olds, news]: Lists, oldRange: Range, newRange: Range): void {
   const { one, other, alignment } = sides;
-  const candidates = groupBy(news.entries(), ([, node]) => other.outlineOf(node));
+  const candidates = Map.groupBy(news.entries(), ([, node]) => other.outlineOf(node));
   let [oldEnd, newEnd, next] = [oldRange[0], newRange[0], 0];
   for (const old of olds) {
     const [index, match] = candidates.get(one.outlineOf(old))?.find(([at]) => at >= next) ?? [];

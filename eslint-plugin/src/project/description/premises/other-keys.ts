@@ -13,7 +13,6 @@ import { nodesOfType, searchPrograms } from '../../../semantic/sources.ts';
 import type { CallStack } from '../../../semantic/strings/evaluate.ts';
 import { calledOn, calleeName, stringValue } from '../../../semantic/syntax/ast.ts';
 import { getOrInsert } from '../../../support/groups.ts';
-import { escapeRegExp } from '../../../support/regexp.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { matching } from '../../../workspace/text-facts.ts';
 import { traceWiderKeys } from '../../key-search/flow.ts';
@@ -100,7 +99,7 @@ function findGlob(listing: CallExpression): Node | undefined {
 function traceListedPieces(from: Node, own: string): Flow[] {
   const head = /^[^*]*[\p{L}\d]/u.exec(own)?.[0] ?? '';
   if (!isDistinctive(head)) return [];
-  const listed = new RegExp(`[[,]\\s*['"\`]${escapeRegExp(head)}\\W?['"\`]\\s*[\\],]`);
+  const listed = new RegExp(`[[,]\\s*['"\`]${RegExp.escape(head)}\\W?['"\`]\\s*[\\],]`);
   const starts = searchPrograms(from, head, matching(listed))
     .flatMap((program) => nodesOfType(program, 'ArrayExpression'))
     .flatMap(({ elements }) => elements.filter((element) => element !== null))

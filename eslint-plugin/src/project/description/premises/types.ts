@@ -16,7 +16,6 @@ import { functionOf, isClass, unwrap, wrapped } from '../../../semantic/syntax/a
 import { isResult, resultsOf } from '../../../semantic/syntax/functions.ts';
 import { nameOfType } from '../../../semantic/types/contracts.ts';
 import { closureOf } from '../../../support/groups.ts';
-import { escapeRegExp } from '../../../support/regexp.ts';
 import type { Node } from '../../../support/types.ts';
 import { matching } from '../../../workspace/text-facts.ts';
 import type { Objection } from './objection.ts';
@@ -78,7 +77,7 @@ function findMemberOfType(name: Node): string | null {
 /** The types that may be that of a field: `Deps['cache']` and `typeof deps.cache`. */
 function listLookups(from: Node, field: string | null): Node[] {
   if (field === null) return [];
-  const word = escapeRegExp(field);
+  const word = RegExp.escape(field);
   const lookup = `\\[['"]${word}['"]\\]|\\btypeof [\\w.]+\\.${word}\\b`;
   const endsInLookup = new RegExp(`(?:${lookup})$`);
   return searchPrograms(from, field, matching(new RegExp(lookup)))

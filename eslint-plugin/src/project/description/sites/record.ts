@@ -15,7 +15,6 @@ import type { OpenFile } from '../../interfaces.ts';
 import { replyNode } from '../../../semantic/redis/commands.ts';
 import type { Input } from '../../../semantic/syntax/inputs.ts';
 import { fileOf } from '../../../semantic/sources.ts';
-import { groupBy } from '../../../support/groups.ts';
 import type { FunctionNode, Node } from '../../../support/types.ts';
 import type { Site } from './index.ts';
 
@@ -27,7 +26,7 @@ interface Meeting {
 }
 
 const indexByCall = tracked(({ commands }: Locks) =>
-  groupBy(
+  Map.groupBy(
     commands.flatMap((traced) => traced.command.callStack.map((call) => ({ call, traced }))),
     ({ call }) => call,
   ),

@@ -5,7 +5,6 @@ import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
 import { batchOf, type RedisCommand } from '../../../semantic/redis/commands.ts';
 import { fallbackOf } from '../../../semantic/redis/optional-token.ts';
 import { findGivenClient } from '../../../semantic/redis/runtime-calls.ts';
-import { groupBy } from '../../../support/groups.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { activationOf } from '../../../semantic/syntax/functions.ts';
 import {
@@ -258,7 +257,7 @@ function isOnSecondClient(release: JavaScriptUse, all: readonly JavaScriptUse[])
   const others = all.filter(
     (use) => functionOf(use.call) === functionOf(release.call) && nameClient(use) !== nameClient(release),
   );
-  return [...groupBy(others, nameClient).values()].some((uses) =>
+  return [...Map.groupBy(others, nameClient).values()].some((uses) =>
     ['acquire', 'release'].every((role) => uses.some((use) => use.role === role)),
   );
 }

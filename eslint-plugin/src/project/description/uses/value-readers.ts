@@ -4,8 +4,6 @@
  */
 import { compareKeys } from 'lockproof-engine';
 import { defineScan } from 'lockproof-engine/scans';
-import { groupBy } from '../../../support/groups.ts';
-import { escapeRegExp } from '../../../support/regexp.ts';
 import { calleeName, wrapped } from '../../../semantic/syntax/ast.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
@@ -41,7 +39,7 @@ export function findValueReaders(key: Node, stack: CallStack, value: Node): Valu
 }
 
 const comparesText = defineFacts('compares', (text: string) => {
-  const quoted = `['"\`]${escapeRegExp(text)}['"\`]`;
+  const quoted = `['"\`]${RegExp.escape(text)}['"\`]`;
   // A member such as `process.env.DEBUG` is no reply, which spares parsing most files that compare with '1'.
   const comparison = new RegExp(
     `(?:\\)|(?<![.\\w$])[\\w$]+)\\s*[=!]==?\\s*${quoted}|${quoted}\\s*[=!]=|case ${quoted}`,
@@ -61,7 +59,7 @@ const findComparedLiterals = (from: Node, text: string): Node[] =>
 const literalsIn = defineScan('literals', (program: Node) => {
   const { commandOf } = fileOf(program).facts();
   const isSent = ({ parent }: Node): boolean => parent?.type === 'CallExpression' && commandOf.has(parent);
-  return groupBy(
+  return Map.groupBy(
     nodesOfType(program, 'Literal').filter((node) => !isSent(node)),
     ({ value }) => value,
   );
