@@ -1,6 +1,7 @@
 /** Bundles the extension into dist/: the client, the server, and what the server loads when it needs it. */
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { basename } from 'node:path';
 import { build } from 'esbuild';
 import { ANALYSER_PLUGINS, BUNDLE, EDITOR_NODE } from '../scripts/build/esbuild.ts';
 import { copyGrammars } from '../scripts/build/grammars.ts';
@@ -12,12 +13,12 @@ import { slimTypescript } from './slim-typescript.mjs';
 const here = import.meta.dirname;
 const { version } = JSON.parse(await readFile(`${here}/package.json`, 'utf8'));
 
-/** The analysis and the frontends load the plugin's libraries from one file. */
-const shareVendor = {
-  name: 'share-vendor',
+/** An import of one of these entries loads its bundle: late for the frontends, and once for all bundles that use a library. */
+const importBundles = {
+  name: 'import-bundles',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /\/vendor\.ts$/ }, ({ kind }) =>
-      kind === 'entry-point' ? null : { path: './vendor.js', external: true },
+    onResolve({ filter: /\/(?:frontends|vendor)\.ts$|^yaml$/ }, ({ kind, path }) =>
+      kind === 'entry-point' ? null : { path: `./${basename(path, '.ts')}.js`, external: true },
     ),
 };
 
@@ -38,6 +39,7 @@ const { metafile } = await build({
     frontends: 'src/server/analysis/frontends.ts',
     'eslint-levels': 'src/server/eslint/main.ts',
     vendor: '../eslint-plugin/src/support/vendor.ts',
+    yaml: 'yaml',
   },
   outdir: 'dist',
   minify: true,
@@ -45,7 +47,7 @@ const { metafile } = await build({
   target: EDITOR_NODE,
   format: 'cjs',
   supported: { 'dynamic-import': false }, // bundles that are loaded late are CommonJS, too
-  external: ['vscode', 'pnpapi', './frontends.js'],
+  external: ['vscode', 'pnpapi'],
   define: {
     'process.env.LOCKPROOF_VERSION': JSON.stringify(version),
     'import.meta.dirname': '__dirname',
@@ -56,7 +58,7 @@ const { metafile } = await build({
     'web-tree-sitter': createRequire(import.meta.url).resolve('web-tree-sitter'), // its file for CommonJS
     acorn: createRequire(import.meta.url).resolve('acorn'), // one copy for its CommonJS and ES importers
   },
-  plugins: [...ANALYSER_PLUGINS, slimTypescript, shareVendor, omitReadyParsers],
+  plugins: [...ANALYSER_PLUGINS, slimTypescript, importBundles, omitReadyParsers],
 });
 await writeFile(`${here}/dist/NOTICES.txt`, printNotices(here, metafile, copyGrammars(`${here}/dist`)));
 await copyReadme(`${here}/README.md`, `${here}/dist/README.md`);

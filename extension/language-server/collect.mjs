@@ -8,6 +8,7 @@ const PARTS = [
   'typescript.js',
   'frontends.js',
   'vendor.js',
+  'yaml.js',
   'tree-sitter',
   'eslint-levels.js',
   'rules',

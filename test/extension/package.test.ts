@@ -45,6 +45,7 @@ it('holds the bundles, the licences, and nothing else', () => {
     'dist/tree-sitter/web-tree-sitter.wasm',
     'dist/typescript.js',
     'dist/vendor.js',
+    'dist/yaml.js',
     'images/icon.png',
     'l10n/bundle.l10n.zh-cn.json',
     'media/race.svg',

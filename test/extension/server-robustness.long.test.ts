@@ -50,7 +50,7 @@ const openLock = (server: LanguageServer, name = 'stock.ts', folder = project.fo
 // https://github.com/microsoft/vscode-eslint/issues/1390
 it('answers for a text without locks before it loads the TypeScript parser', async () => {
   project.write('server/package.json', '{}');
-  for (const name of ['server.js', 'analysis.js', 'vendor.js'])
+  for (const name of ['server.js', 'analysis.js', 'vendor.js', 'yaml.js'])
     cpSync(join(dirname(BUNDLE), name), join(project.folder, 'server', name));
   const server = await start(project.folder, { bundle: join(project.folder, 'server/server.js') });
   const document = await server.open(project.folder, 'sum.ts', 'typescript', 'export const two = 1 + 1;\n');
