@@ -1,10 +1,3 @@
-/** As `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, [T, ...T[]]> {
-  const groups = new Map<K, [T, ...T[]]>();
-  for (const item of items) addTo(groups, keyOf(item), item);
-  return groups;
-}
-
 export function countOccurrences<Thing>(ids: readonly Thing[]): Map<Thing, number> {
   const times = new Map<Thing, number>();
   for (const id of ids) times.set(id, (times.get(id) ?? 0) + 1);
@@ -40,4 +33,4 @@ export function closureOf<T>(starts: Iterable<T>, neighboursOf: (item: T) => Ite
 
 /** Keeps the first item of each key. */
 export const distinct = <T>(items: Iterable<T>, keyOf: (item: T) => unknown): T[] =>
-  [...groupBy(items, keyOf).values()].map(([first]) => first);
+  [...Map.groupBy(items, keyOf).values()].map(([first]) => first);

@@ -8,7 +8,7 @@ import { editBetween } from '../fixes/format.ts';
 import { mapRange } from '../fixes/draft/apply.ts';
 import type { FileChange, Fix, Rewrite } from '../fixes/result.ts';
 import type { Finding } from '../project/records/index.ts';
-import { distinct, groupBy } from '../support/groups.ts';
+import { distinct } from '../support/groups.ts';
 import { overlaps } from '../support/spans.ts';
 import type { Text } from '../support/text.ts';
 import type { Span } from '../support/types.ts';
@@ -148,7 +148,7 @@ class Scope {
 function joinSteps(steps: readonly Rewrite[], planned: Rewrite | undefined): Rewrite | null {
   const [first, second] = steps;
   if (!first || !second) return first ?? null;
-  const changesByPath = groupBy(
+  const changesByPath = Map.groupBy(
     steps.flatMap(({ files }) => files),
     ({ path }) => path,
   );

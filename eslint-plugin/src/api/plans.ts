@@ -8,7 +8,6 @@ import type { Declined, Fix } from '../fixes/result.ts';
 import type { Finding } from '../project/records/index.ts';
 import { respectDisableComments } from '../rules/disabled-code.ts';
 import { spanOf } from '../semantic/sources.ts';
-import { groupBy } from '../support/groups.ts';
 import { overlaps } from '../support/spans.ts';
 import type { Span } from '../support/types.ts';
 import { attempt } from '../workspace/errors.ts';
@@ -23,7 +22,7 @@ import { QueryBudgetError } from '../semantic/budget.ts';
 export type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
 
 const indexByOffset = tracked((reports: ReturnType<typeof listReports>) =>
-  groupBy(reports, ({ report }) => report.range[0]),
+  Map.groupBy(reports, ({ report }) => report.range[0]),
 );
 
 function declineFix({ path }: FindingId, error?: Error): Declined {

@@ -18,7 +18,6 @@ import { isUsedOnlyByName } from '../semantic/resolution/module-uses.ts';
 import { FILE } from '../semantic/reach.ts';
 import { listScriptConstants, type ScriptConstant } from '../semantic/redis/script-constants.ts';
 import { sourceOf, textOf, type SourceFile } from '../semantic/sources.ts';
-import { groupBy } from '../support/groups.ts';
 import type { Node } from '../support/types.ts';
 import { attempt } from '../workspace/errors.ts';
 import { isScript } from '../workspace/languages.ts';
@@ -43,7 +42,7 @@ export async function* shareScripts(
 ): AsyncGenerator<FileChange> {
   const { store } = session.workspace;
   const listGroups = (): Map<string, [Copy, ...Copy[]]> =>
-    groupBy(listCopies(session, originals), ({ home, name, shape }) => [home.path, name, shape].join());
+    Map.groupBy(listCopies(session, originals), ({ home, name, shape }) => [home.path, name, shape].join());
   for (const id of (await session.runBeside(listGroups)).keys()) {
     const changes = await session.runBeside(() => attempt(() => planMove(listGroups().get(id) ?? [])));
     if (changes instanceof Error || !changes.every(({ path }) => mayEdit(path))) continue;

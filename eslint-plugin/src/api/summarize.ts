@@ -20,7 +20,7 @@ import {
 } from '../rules/define-rule.ts';
 import { RULE_PREFIX } from '../rules/prefix.ts';
 import { locate } from '../semantic/sources.ts';
-import { getOrInsert, groupBy } from '../support/groups.ts';
+import { getOrInsert } from '../support/groups.ts';
 import { outlineOf } from '../locks/outline.ts';
 import { raceOf } from '../locks/race.ts';
 import { luaLanguage } from '../frontends/lua/language.ts';
@@ -245,7 +245,7 @@ function analyzeWithinBudget(request: SummaryRequest, file: OpenFile): StoredRes
 function analyzeCode(request: SummaryRequest, file: OpenFile): StoredResult {
   const reported = listReports(request, file);
   if (reported.length > 0) request.model.withFindings.add(file.path);
-  const withheld = groupBy(
+  const withheld = Map.groupBy(
     reported.filter(
       ({ report, isDisabled }) => !isDisabled && !meetsConfidence(report, file) && !isAdvice(report),
     ),

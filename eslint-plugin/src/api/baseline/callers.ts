@@ -1,6 +1,5 @@
 /** Compares the locks that go through a helper's finding with those that its baseline entry has recorded. */
 import type { HelperReference } from '../../project/records/index.ts';
-import { groupBy } from '../../support/groups.ts';
 import { exactKeysFirst, isRereadKey } from './keys.ts';
 
 export interface Caller {
@@ -45,7 +44,9 @@ export function claimCallers(
   const hasNewName: typeof isRecordOf = (caller, { path, keyPattern }) =>
     caller.file === path && keyPattern !== null && caller.key === keyPattern && isGone(caller);
   const records = exactKeysFirst(recorded);
-  const byLock = groupBy(calls, ({ anchor, keyPattern }) => [anchor.path, anchor.range, keyPattern].join());
+  const byLock = Map.groupBy(calls, ({ anchor, keyPattern }) =>
+    [anchor.path, anchor.range, keyPattern].join(),
+  );
   const claimed = new Set<Caller>();
   let locks = [...byLock.values()].sort((a, b) => b.length - a.length);
   // Unchanged locks claim their records first, so that the new one is named.

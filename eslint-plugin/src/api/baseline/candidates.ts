@@ -9,7 +9,6 @@ import type {
   LockFragment,
   Role,
 } from '../../project/records/index.ts';
-import { groupBy } from '../../support/groups.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { Caller } from './callers.ts';
 import type { Entry } from './format.ts';
@@ -95,11 +94,11 @@ export const acquires = ({ fragments }: Findings, { file, key, within }: Caller)
 const READS: ReadonlySet<Role> = new Set(['compareOwner', 'readValue', 'testExists']);
 
 export function listCandidates({ findings, fragments }: Findings): Candidate[] {
-  const usesIn = groupBy(
+  const usesIn = Map.groupBy(
     fragments.flatMap(({ key, uses }) => uses.map((use) => ({ key, use }))),
     ({ use }) => use.path,
   );
-  const callsInto = groupBy(
+  const callsInto = Map.groupBy(
     fragments
       .flatMap(({ helperCalls }) => helperCalls)
       .flatMap((call) => call.reaches.map(({ path }) => ({ call, path }))),

@@ -1,5 +1,5 @@
 /** Compares the key patterns of two releases. One may read a part of a key, or the whole key, that is unknown to the other. */
-import { matchesGlob } from '../../support/regexp.ts';
+import { matchesGlob } from 'lockproof-engine/glob';
 
 /** Null for a key without a known part. */
 type Pattern = string | null;

@@ -1,5 +1,4 @@
 /** Assigns the findings of a run to the entries of a baseline. */
-import { groupBy } from '../../support/groups.ts';
 import { overlaps } from '../../support/spans.ts';
 import {
   acquires,
@@ -56,7 +55,7 @@ const MATCHERS: readonly ((entry: Entry, finding: Candidate) => boolean)[] = [
 /** An entry is claimed at most `count` times. */
 export function matchEntries(result: Findings, entries: readonly Entry[]): Map<Candidate, Entry> {
   const left = exactKeysFirst(entries).map((entry) => ({ ...entry, code: normalize(entry.code), entry }));
-  const groups = groupBy(left, ({ rule, file }) => rule + file);
+  const groups = Map.groupBy(left, ({ rule, file }) => rule + file);
   const matched = new Map<Candidate, Entry>();
   const claim = (candidate: Candidate, rules: readonly string[], fits: (entry: Entry) => boolean): void => {
     const found = rules
@@ -86,7 +85,7 @@ export function matchEntries(result: Findings, entries: readonly Entry[]): Map<C
 
 /** After a fix, a helper's fallback may be reported only at its callers. These stand for the finding that the helper had. */
 function listUnreportedHelpers({ findings, fragments }: Findings): Candidate[] {
-  const known = groupBy(findings, ({ rule, path }) => rule + path);
+  const known = Map.groupBy(findings, ({ rule, path }) => rule + path);
   const helpers: QuotedFinding[] = [];
   for (const { cause, ...finding } of findings) {
     if (!cause) continue;

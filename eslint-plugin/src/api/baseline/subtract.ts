@@ -1,7 +1,6 @@
 /** Decides which findings a baseline leaves, and which of its records are of no further use. */
 import type { HelperReference } from '../../project/records/index.ts';
 import { RULE_PREFIX } from '../../rules/prefix.ts';
-import { groupBy } from '../../support/groups.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { Caller } from './callers.ts';
 import { listCandidates, type Candidate, type Findings, type QuotedFinding } from './candidates.ts';
@@ -43,7 +42,7 @@ export function subtractBaseline(
   }));
   accepted.push(...acceptByCallers(result, entries, accepted));
   const analysed = new Set(result.analysed);
-  const claims = groupBy(accepted, ({ entry }) => entry);
+  const claims = Map.groupBy(accepted, ({ entry }) => entry);
   const unused = new Map<Caller | Entry, number>();
   let repaired = 0;
   for (const entry of entries) {
@@ -78,7 +77,7 @@ function acceptByCallers(
   entries: readonly Entry[],
   accepted: readonly Accepted[],
 ): Accepted[] {
-  const claims = groupBy(accepted, ({ entry }) => entry);
+  const claims = Map.groupBy(accepted, ({ entry }) => entry);
   const free = entries.filter((entry) => !entry.references && entry.count > (claims.get(entry)?.length ?? 0));
   if (free.length === 0) return [];
   const settled = collectSettled(accepted);
@@ -92,7 +91,7 @@ function acceptByCallers(
 
 function findFresh(findings: readonly QuotedFinding[], accepted: readonly Accepted[]): Fresh {
   const newCallsOf = new Map(accepted.map(({ finding, newCalls }) => [finding, newCalls]));
-  const reported = groupBy(findings, ({ rule, path }) => rule + path);
+  const reported = Map.groupBy(findings, ({ rule, path }) => rule + path);
   const isCovered = createHelperCover(accepted);
   const fresh = findings.flatMap((finding) => {
     const hasOwnFinding = (call: HelperReference): boolean =>
@@ -109,7 +108,7 @@ function findFresh(findings: readonly QuotedFinding[], accepted: readonly Accept
  * the helper's entry stands for such a finding.
  */
 function createHelperCover(accepted: readonly Accepted[]): (finding: QuotedFinding) => boolean {
-  const acceptedIn = groupBy(accepted, ({ finding }) => finding.rule + finding.path);
+  const acceptedIn = Map.groupBy(accepted, ({ finding }) => finding.rule + finding.path);
   const covers = ({ entry, calls, newCalls }: Accepted, finding: QuotedFinding): boolean =>
     isOutdated(entry) || calls.some((call) => overlaps(call, finding) && !newCalls.includes(call));
   return (finding) => {

@@ -12,7 +12,6 @@ import {
   type Outdated,
   type pruneBaseline,
 } from '../../api/index.ts';
-import { groupBy } from '../../support/groups.ts';
 import { readOrNull, relativePath } from '../shared/paths.ts';
 import type { FileWrite } from '../shared/replace-files.ts';
 import { analyzeRecordedFiles, listRecords } from './baseline-scope.ts';
@@ -42,7 +41,7 @@ function findConfiguredBaseline(
     const baseline = project.baselineOf(path);
     return baseline ? { baseline, path } : [];
   });
-  const baselines = [...groupBy(named, ({ baseline }) => baseline.file).values()].map(([first]) => first);
+  const baselines = [...Map.groupBy(named, ({ baseline }) => baseline.file).values()].map(([first]) => first);
   if (baselines.length === 0) return null;
   return {
     files: baselines.map(({ baseline }) => relativePath(baseline.file)),
@@ -151,7 +150,7 @@ async function withNewCalls(
   { analyzer, progress, texts }: RunContext,
 ): Promise<ReportedFinding> {
   const placeOf = ({ path, line }: HelperReference): string => `${relativePath(path)}:${line}`;
-  const byLine = groupBy(calls, placeOf);
+  const byLine = Map.groupBy(calls, placeOf);
   const newCalls: NewCall[] = [];
   for (const [call] of byLine.values()) {
     const own = await analyzer.project.callerRace(call, finding.messageId, progress.request);

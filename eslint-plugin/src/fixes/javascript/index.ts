@@ -1,7 +1,6 @@
 /** Lists the candidates for a finding in JavaScript or TypeScript. */
 import type { OpenFile } from '../../project/interfaces.ts';
 import { isTypeScript, spanOf } from '../../semantic/sources.ts';
-import { groupBy } from '../../support/groups.ts';
 import type { Span } from '../../support/types.ts';
 import { isWithin } from '../draft/apply.ts';
 import {
@@ -43,7 +42,7 @@ function finishDraft(request: FixRequest, candidate: Candidate): Candidate {
 
 /** Removes what the edits leave unused, and lays out the blocks that they break. */
 function cleanUpDraft(file: OpenFile, candidate: Draft): Candidate {
-  const files = [...groupBy(candidate.edits, ({ path = file.path }) => path)].map(([path, own]) => {
+  const files = [...Map.groupBy(candidate.edits, ({ path = file.path }) => path)].map(([path, own]) => {
     const edited = path === file.path ? file : file.open(path);
     if (!edited) return { edits: own, leftOver: [] };
     const { edits, leftOver } = cleanUp(edited, own);

@@ -5,7 +5,7 @@ import { lifetimeOf, openCallers } from '../../project/helpers/token-callers.ts'
 import type { OpenFile } from '../../project/interfaces.ts';
 import { spanOf } from '../../semantic/sources.ts';
 import { statementOf } from '../../semantic/syntax/statements.ts';
-import { distinct, groupBy } from '../../support/groups.ts';
+import { distinct } from '../../support/groups.ts';
 import { overlaps } from '../../support/spans.ts';
 import type { Text } from '../../support/text.ts';
 import type { Span } from '../../support/types.ts';
@@ -91,7 +91,7 @@ export function assessDraft(
 
 /** `changes` has one place for each kind of caveat, but every test file needs its own edit. */
 const listFurtherTests = (caveats: readonly Caveat[]): Caveat[] =>
-  [...groupBy(caveats, ({ change }) => change)]
+  [...Map.groupBy(caveats, ({ change }) => change)]
     .filter(([change]) => isAboutTest(change))
     .flatMap(([, alike]) => distinct(alike, ({ at }) => at?.path).slice(1));
 
@@ -101,15 +101,17 @@ const readText = (file: Home, path: string): string =>
   path === file.path ? file.facts().sourceCode.text : (file.project.textOf(path) ?? '');
 
 export function applyDraft(file: Home, draft: { readonly edits: readonly DraftEdit[] }): FileChange[] {
-  const changes = [...groupBy(draft.edits, ({ path = file.path }) => path)].flatMap(([path, unsorted]) => {
-    const before = readText(file, path);
-    const edits = normalizeEdits(unsorted.filter(({ range, text }) => before.slice(...range) !== text));
-    if (!edits) throw new Obstacle('invalidEdit');
-    if (edits.length === 0) return [];
-    if (!file.project.files.isUtf8(path))
-      throw new Obstacle('notUtf8', path === file.path ? null : { path, range: [0, 0] });
-    return [{ path, before, edits, after: applyEdits(before, edits) }];
-  });
+  const changes = [...Map.groupBy(draft.edits, ({ path = file.path }) => path)].flatMap(
+    ([path, unsorted]) => {
+      const before = readText(file, path);
+      const edits = normalizeEdits(unsorted.filter(({ range, text }) => before.slice(...range) !== text));
+      if (!edits) throw new Obstacle('invalidEdit');
+      if (edits.length === 0) return [];
+      if (!file.project.files.isUtf8(path))
+        throw new Obstacle('notUtf8', path === file.path ? null : { path, range: [0, 0] });
+      return [{ path, before, edits, after: applyEdits(before, edits) }];
+    },
+  );
   if (changes.length === 0) throw new Obstacle('wholeLock');
   return changes;
 }

@@ -37,7 +37,6 @@ import {
 import { findOtherDeclaration } from '../../project/description/premises/dependents.ts';
 import { functionName } from 'lockproof-engine/syntax';
 import { SearchTooLarge, spanOf } from '../../semantic/sources.ts';
-import { groupBy } from '../../support/groups.ts';
 import type { Span } from '../../support/types.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
 import { describeChange, isAboutTest, type Change } from '../texts/changes.ts';
@@ -339,7 +338,7 @@ export const expects = ({ edits }: Draft, expectation: keyof Expectations): bool
  * shows nothing.
  */
 export function doubtPremises(context: Context): Caveat[] {
-  return [...groupBy(tagsOf(context.draft.edits), ({ kind }) => kind)].flatMap(([kind, subjects]) => {
+  return [...Map.groupBy(tagsOf(context.draft.edits), ({ kind }) => kind)].flatMap(([kind, subjects]) => {
     const { edit, premises } = EDIT_KINDS[kind] as Row<Tag>;
     const run = (check: Check<Tag>): Caveat[] => {
       try {

@@ -1,5 +1,4 @@
 /** Adds to a verified draft the edits that keep the project's tests passing. */
-import { groupBy } from '../../support/groups.ts';
 import { normalizeEdits } from '../draft/apply.ts';
 import { tag, type Draft } from '../draft/index.ts';
 
@@ -9,7 +8,7 @@ export function withTestUpdates(draft: Draft): Draft {
   const caveats = (draft.caveats ?? []).map(({ testUpdate, ...caveat }) => {
     if (!testUpdate) return caveat;
     const joined = [...edits, ...tag('other', testUpdate.edits)];
-    if (![...groupBy(joined, ({ path }) => path).values()].every(normalizeEdits)) return caveat;
+    if (![...Map.groupBy(joined, ({ path }) => path).values()].every(normalizeEdits)) return caveat;
     edits = joined;
     return { ...caveat, change: testUpdate.change };
   });

@@ -7,7 +7,7 @@ import type { Location, StoredValue, WrittenCommand } from '../../project/record
 import { listWritten } from '../../project/records/written.ts';
 import { annotationFor } from '../../semantic/syntax/annotations.ts';
 import { locate } from '../../semantic/sources.ts';
-import { distinct, groupBy } from '../../support/groups.ts';
+import { distinct } from '../../support/groups.ts';
 import { fill, inLanguage, type Text } from '../../support/text.ts';
 import type { Node } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
@@ -133,7 +133,9 @@ function wordSteps(steps: readonly Step[], language: keyof Text): RepairStep[] {
     header,
     code,
   }));
-  const groups = groupBy(worded, ({ text, code, places }) => JSON.stringify([text, code, places[0]?.path]));
+  const groups = Map.groupBy(worded, ({ text, code, places }) =>
+    JSON.stringify([text, code, places[0]?.path]),
+  );
   return [...groups.values()].map((alike) => {
     const places = alike.flatMap((step) => step.places);
     const header = alike.flatMap((step) => step.header).join('\n');

@@ -1,7 +1,7 @@
 /** Collects the steps of one repair in JavaScript, gives their new names, and checks the files that result. */
 import type { Model } from '../../project/interfaces.ts';
 import { fileOf, sourceOf, type SourceFile } from '../../semantic/sources.ts';
-import { getOrInsert, groupBy } from '../../support/groups.ts';
+import { getOrInsert } from '../../support/groups.ts';
 import type { Text, TextData } from '../../support/text.ts';
 import type { CallExpression, Node, SourceCode, Span } from '../../support/types.ts';
 import { isScript } from '../../workspace/languages.ts';
@@ -103,7 +103,7 @@ export class StepWriter {
 
   /** Gives up unless each changed file parses, resolves its new names, and declares none of them twice. */
   finish(): Step[] {
-    for (const [path, changes] of groupBy(this.changes, (change) => change.path)) {
+    for (const [path, changes] of Map.groupBy(this.changes, (change) => change.path)) {
       const before = this.parse(path);
       const edited = applyEdits(this.readText(path), normalizeEdits(changes) ?? giveUp('steps overlap'));
       const after = this.model.parseEdited(path, edited) ?? giveUp('the result does not parse');

@@ -1,6 +1,7 @@
 /** Finds what the rest of the project does with the key of one request. The helper's other keys do not count. */
 import { areReadAlike, bearsOnFix, compareKeys, type KeyReading } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
+import { matchesGlob } from 'lockproof-engine/glob';
 import { functionOf } from '../../semantic/syntax/ast.ts';
 import { activationOf, asParameter, isInvocation } from '../../semantic/syntax/functions.ts';
 import { listValueReads } from '../../semantic/redis/optional-token.ts';
@@ -10,7 +11,6 @@ import { outcomeAt } from '../../semantic/flow/reply-uses.ts';
 import { commandAt, fileOf, spanOf } from '../../semantic/sources.ts';
 import { evaluateString, identityOf, keyPatternOf } from '../../semantic/strings/evaluate.ts';
 import type { Flow } from '../../semantic/flow/trace.ts';
-import { matchesGlob } from '../../support/regexp.ts';
 import type { Node } from '../../support/types.ts';
 import { isScript } from '../../workspace/languages.ts';
 import { isPublished } from '../../workspace/manifests.ts';

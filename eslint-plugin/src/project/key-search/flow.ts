@@ -1,6 +1,7 @@
 /** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
 import { isDistinctive, isListedBy, mayBeOneKey, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
 import { defineScan } from 'lockproof-engine/scans';
+import { matchesGlob } from 'lockproof-engine/glob';
 import { stringValue } from '../../semantic/syntax/ast.ts';
 import { IMPORTS } from '../../semantic/reach.ts';
 import {
@@ -23,7 +24,6 @@ import { addsSuffix, traceKey, completeByCallers, type KeyEnds } from './ends.ts
 import { findKeyInData, findScriptsSpelling, findTextMentions, findTextReaders } from './mentions.ts';
 import { findPieces, stringsIn, stringsWith, withHome, type Pieces } from './pieces.ts';
 import { listPatterns, listSpellings, listUnseenCallers } from './spellings.ts';
-import { matchesGlob } from '../../support/regexp.ts';
 import { defineFact } from '../../workspace/text-facts.ts';
 import { modelOf } from '../cache/source-file.ts';
 import { isScript } from '../../workspace/languages.ts';

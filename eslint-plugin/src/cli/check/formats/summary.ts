@@ -1,7 +1,6 @@
 /** The end of every text format: the files that were not analysed, the baseline, the fixes and the counts. */
 import { annotationFor } from '../../../api/index.ts';
 import { EXIT } from '../../shared/command.ts';
-import { groupBy } from '../../../support/groups.ts';
 import { countChecked, countLocks, exitCodeOf, findSearchLimit, listIncomplete } from '../result.ts';
 import type { Run } from '../run.ts';
 import { printFixes } from './fixes.ts';
@@ -67,7 +66,7 @@ function printSkipped({ result, options, terminal, texts }: Run): void {
   const skipped = result.outcomes.filter(
     ({ status, reason }) => status === 'skipped' && (namesTests || reason !== 'test'),
   );
-  for (const [reason, files] of groupBy(skipped, ({ message }) => message))
+  for (const [reason, files] of Map.groupBy(skipped, ({ message }) => message))
     terminal.say(terminal.styled('dim', texts.check.skipped(files.length, formatPosition(files[0]), reason)));
 }
 

@@ -12,7 +12,6 @@ import { nodesIn, spanOf, textOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
 import { constantTextOf, evaluateString } from '../../../semantic/strings/evaluate.ts';
 import { resolve } from '../../../semantic/resolution/values.ts';
-import { escapeRegExp } from '../../../support/regexp.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import type { Caveat, DraftEdit } from '../../draft/index.ts';
 import { editRange, insertAfter, insertArgument, replace } from '../text/edits.ts';
@@ -112,7 +111,7 @@ function mayDescribe(expected: readonly Node[] | null, { arguments: given }: Cal
 
 function mayEqual(argument: Node, expected: Node | undefined): boolean {
   const text = expected ? constantTextOf(expected) : null;
-  const pattern = evaluateString(argument).map((part) => ('text' in part ? escapeRegExp(part.text) : '.*'));
+  const pattern = evaluateString(argument).map((part) => ('text' in part ? RegExp.escape(part.text) : '.*'));
   return text === null || new RegExp(`^${pattern.join('')}$`, 's').test(text);
 }
 

@@ -1,6 +1,5 @@
 /** Selects the tests that are worth parsing for a change: a large project has thousands, and few of them have a double. */
 import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.ts';
-import { escapeRegExp } from '../../../support/regexp.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { foldersAbove } from '../../../workspace/files.ts';
 import type { TextFilter } from '../../../workspace/source-index.ts';
@@ -103,13 +102,13 @@ const namesOf = (calls: readonly CallExpression[]): string[] => [...new Set(call
 
 /** Rules out a file that only calls a method, or has its name in prose. */
 export function namesMethod(name: string): TextFilter {
-  const word = escapeRegExp(name);
+  const word = RegExp.escape(name);
   const pattern = new RegExp(`(?<![.\\w])${word}\\s*[:(,}=<)]|['"\`]${word}['"\`]|\\.${word}\\b(?!\\s*[(<])`);
   return matching(pattern);
 }
 
 const expectsText = defineFacts('expects', (value: string) => {
-  const pattern = new RegExp(`(?:toBe|[eE]qual)\\([^;]{0,200}?['"]${escapeRegExp(value)}['"]\\s*[,)]`);
+  const pattern = new RegExp(`(?:toBe|[eE]qual)\\([^;]{0,200}?['"]${RegExp.escape(value)}['"]\\s*[,)]`);
   return (text: string) => text.includes('.get(') && pattern.test(text);
 });
 

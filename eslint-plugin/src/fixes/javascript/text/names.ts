@@ -17,7 +17,7 @@ import { specifierOf } from '../import/syntax.ts';
 import { insertParagraph } from './comments.ts';
 import { lines } from './edits.ts';
 import { prefersGlobalCrypto } from './global-crypto.ts';
-import { getOrInsert, groupBy } from '../../../support/groups.ts';
+import { getOrInsert } from '../../../support/groups.ts';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],
@@ -130,7 +130,9 @@ export class Names {
       (a, b) => Number(a.source === RUNTIME) - Number(b.source === RUNTIME),
     );
     const pathOf = ({ at }: Import): string => fileOf(at[0]).path;
-    const byPlace = groupBy([...this.constants.values()], ({ firstUse }) => firstStatementWithCode(firstUse));
+    const byPlace = Map.groupBy([...this.constants.values()], ({ firstUse }) =>
+      firstStatementWithCode(firstUse),
+    );
     const constants = [...byPlace].map(([place, group]) =>
       insertParagraph(place, lines(...group.flatMap(({ code }) => ['', code]).slice(1))),
     );

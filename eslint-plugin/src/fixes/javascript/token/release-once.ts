@@ -22,7 +22,7 @@ import { referencesTo } from '../../../semantic/resolution/references.ts';
 import { isDropped } from '../../../semantic/flow/reply-uses.ts';
 import { fileOf, sourceOf, textOf } from '../../../semantic/sources.ts';
 import { nextStatement, statementsAfter, statementsIn } from '../../../semantic/syntax/statements.ts';
-import { distinct, groupBy } from '../../../support/groups.ts';
+import { distinct } from '../../../support/groups.ts';
 import type { FunctionNode, Node } from '../../../support/types.ts';
 import { tag, tagsOf, type Draft, type DraftEdit, type TaggedEdit } from '../../draft/index.ts';
 import { removeWithComments } from '../text/comments.ts';
@@ -93,7 +93,7 @@ function skipRepetitions(draft: Draft, repetitions: readonly Repetition[], names
   for (const { node } of all.filter(isNeedless))
     edits = [...quiet(removeWithComments(node, false)), ...edits.filter((edit) => !isEditOf(node, edit))];
   const flagged = all.filter((repetition) => !isNeedless(repetition));
-  for (const request of groupBy(flagged, ({ site }) => site.partners[0]?.call).values()) {
+  for (const request of Map.groupBy(flagged, ({ site }) => site.partners[0]?.call).values()) {
     const place = findFlagPlace(request);
     if (!place) return null;
     const flag = names.declare(place.parent ?? place, 'isReleased', 'hasReleased');

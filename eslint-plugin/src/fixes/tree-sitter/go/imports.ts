@@ -3,7 +3,6 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { readNeighbours } from '../../../frontends/files.ts';
 import { defaultPackageName, type ImportSpec } from '../../../frontends/go/aliases.ts';
 import type { GoFile } from '../../../frontends/go/file.ts';
-import { groupBy } from '../../../support/groups.ts';
 import { Obstacle } from '../../draft/index.ts';
 import type { Edit } from '../../result.ts';
 import { findDefinitions, findTopLevel } from '../bindings.ts';
@@ -86,7 +85,7 @@ const writeGroup = (group: readonly Import[]): string => group.map(writeImport).
 /** In gofmt's order, with the standard library in a group of its own. */
 function groupImports(imports: readonly Import[]): Import[][] {
   const sorted = imports.toSorted((a, b) => (a.path < b.path ? -1 : 1));
-  const groups = groupBy(sorted, ({ path }) => isStandard(path));
+  const groups = Map.groupBy(sorted, ({ path }) => isStandard(path));
   return [groups.get(true), groups.get(false)].filter((group) => !!group);
 }
 

@@ -19,7 +19,6 @@ import {
 } from '../../../semantic/syntax/ast.ts';
 import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.ts';
 import { bindingOf, isReassigned, readsOfName } from '../../../semantic/syntax/variables.ts';
-import { escapeRegExp } from '../../../support/regexp.ts';
 import type { Node } from '../../../support/types.ts';
 import { matching } from '../../../workspace/text-facts.ts';
 
@@ -93,7 +92,7 @@ function isInConstructor(node: Node): boolean {
 /** True if anything of this name is a getter, or is assigned in a function that is no constructor. */
 function isSetAnew(from: Node, name: string | null): boolean {
   if (name === null) return true;
-  const word = escapeRegExp(name.replace(/^#/, ''));
+  const word = RegExp.escape(name.replace(/^#/, ''));
   const filter = matching(new RegExp(`${word}\\s*[?|&]*=(?![=>])|\\bget #?${word}\\(`));
   const setsAnew = (node: Node): boolean => {
     if ('kind' in node && node.kind === 'get') return true;

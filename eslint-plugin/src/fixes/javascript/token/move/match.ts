@@ -8,7 +8,6 @@ import type { Site } from '../../../../project/description/sites/index.ts';
 import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.ts';
 import { argumentFor, type Input } from '../../../../semantic/syntax/inputs.ts';
 import { spanOf } from '../../../../semantic/sources.ts';
-import { groupBy } from '../../../../support/groups.ts';
 import type { FunctionNode, Node, Span } from '../../../../support/types.ts';
 import { decline, type Caveat } from '../../../draft/index.ts';
 import type { RefusedCaller } from '../../command/match/held.ts';
@@ -137,7 +136,7 @@ function matchArgument(site: Site, from: TokenSource, input: ExistingInput | Wid
 /** A call may lead to several commands, or run several implementations. Its steps then have to make the same edit. */
 function assertOneArgumentPerCall(steps: readonly Step[]): void {
   const calls = steps.filter(({ site }) => site.inner);
-  for (const [first, ...others] of groupBy(calls, ({ site }) => site.call).values())
+  for (const [first, ...others] of Map.groupBy(calls, ({ site }) => site.call).values())
     for (const other of others) {
       if (placeOfToken(first) !== placeOfToken(other))
         decline('otherImplementation', other.site.inner?.helper?.fn ?? other.site.call);

@@ -1,4 +1,0 @@
-/** Matches patterns that come from users' text. */
-export { matchesGlob } from 'lockproof-engine/glob';
-
-export const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\$&');
