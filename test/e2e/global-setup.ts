@@ -1,10 +1,10 @@
 /** Prepares the VS Code server and the browser, finds the packed extension, and packs the ESLint stand-in. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { findTool } from '../../scripts/tools/find-tool.ts';
+import { buildProject } from '../support/project.ts';
 
 export interface Places {
   /** Folder of the prepared VS Code server. */
@@ -38,7 +38,7 @@ export default async function setup(project: TestProject): Promise<() => void> {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const { vscode, browser } = JSON.parse(answer) as Pick<Places, 'vscode' | 'browser'>;
-  const packed = mkdtempSync(join(tmpdir(), 'lockproof-neighbours-'));
+  const { folder: packed, remove } = buildProject();
   const failures = join(root, 'artifacts', line);
   const pictures = process.env.PICTURES ?? failures;
   for (const folder of [failures, pictures]) mkdirSync(folder, { recursive: true });
@@ -50,9 +50,7 @@ export default async function setup(project: TestProject): Promise<() => void> {
     pictures,
     failures,
   });
-  return () => {
-    rmSync(packed, { recursive: true });
-  };
+  return remove;
 }
 
 function findVsix(): string {

@@ -1,22 +1,19 @@
 /** The action that installs the bundled runtime, without a registry: with the real npm, and with a script in place of pnpm. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
 import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.ts';
 import { ADD_RUNTIME } from '../../extension/src/protocol/names.ts';
 import { isUncPath } from '../../eslint-plugin/src/cli/install/manager.ts';
+import { projectForSuite } from '../support/project.ts';
 import { until } from '../support/until.ts';
 import { repairedLock, wrongLock } from './support/project.ts';
 import { createWorkspace, shareServer } from './support/workspace.ts';
 
-const tools = mkdtempSync(join(tmpdir(), 'lockproof-tools-'));
+const { folder: tools } = projectForSuite();
 writeFileSync(join(tools, 'pnpm'), '#!/bin/sh\n. ./install.sh\n', { mode: 0o755 });
-afterAll(() => {
-  rmSync(tools, { recursive: true });
-});
 
 // `npm test` passes its own project on to other runs of npm.
 const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')));

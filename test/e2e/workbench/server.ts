@@ -1,10 +1,10 @@
 /** A VS Code server with extensions installed, in temporary folders of its own. */
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { IS_DEEP } from '../../support/depth.ts';
+import { buildProject } from '../../support/project.ts';
 import { STEP_TIMEOUT_MS, poll } from './poll.ts';
 import { QUIET_SETTINGS } from './quiet-settings.ts';
 
@@ -68,7 +68,7 @@ export interface ServerOptions {
 
 /** @param home folder of the prepared server */
 export async function startServer(home: string, options: ServerOptions): Promise<VscodeServer> {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-e2e-'));
+  const { folder, remove } = buildProject();
   const userData = join(folder, 'user');
   mkdirSync(join(userData, 'User'), { recursive: true });
   const write = (path: string, content: unknown) => {
@@ -102,7 +102,7 @@ export async function startServer(home: string, options: ServerOptions): Promise
   }
   const stop = async () => {
     await endGroup(child);
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+    remove();
   };
 
   try {
