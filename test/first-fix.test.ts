@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ESLint } from 'eslint';
 import { expect, test } from 'vitest';
-import { LINTER, project } from './eslint-plugin/cli/project.ts';
+import { LINTER, project } from './support/hosts/command-line.ts';
 import { ownRedis } from './support/redis.ts';
 
 const root = join(import.meta.dirname, '..');

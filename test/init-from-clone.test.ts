@@ -9,9 +9,10 @@ import { CHOSEN_MANAGER, managerOf } from '../eslint-plugin/src/cli/shared/proje
 import { installTarballs } from '../scripts/init/install.ts';
 import { findOldEslint, planManifests, readTarget } from '../scripts/init/manifests.ts';
 import { catalog } from '../scripts/init/texts.ts';
-import { INIT, root } from './full/support.ts';
-import { project } from './eslint-plugin/cli/project.ts';
+import { INIT } from './full/support.ts';
 import { INSTALL, installFakePnpm } from './support/fake-pnpm.ts';
+import { project } from './support/hosts/command-line.ts';
+import { root } from './support/project.ts';
 
 const PLUGIN = 'eslint-plugin-lockproof';
 const WORKSPACE = {

@@ -3,9 +3,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MIN_NODE_MAJOR } from '../eslint-plugin/src/support/node-version.ts';
-import { fixProject, manifest, type Files } from './eslint-plugin/fixes/fix-project.ts';
-import { lockproofHere } from './eslint-plugin/cli/lockproof.ts';
-import { project, WRONG } from './eslint-plugin/cli/project.ts';
+import { fixProject, manifest } from './eslint-plugin/fixes/fix-project.ts';
+import { lockproofHere, project } from './support/hosts/command-line.ts';
+import { WRONG } from './eslint-plugin/cli/samples.ts';
+import type { Files } from './support/project.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const OLDER = MIN_NODE_MAJOR - 1;

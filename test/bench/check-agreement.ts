@@ -6,7 +6,7 @@ import { ESLint } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
 import { ScanProgress, ScanRequest, type ScannedFile } from '../../extension/src/protocol/messages.ts';
 import { LanguageServer } from '../extension/support/language-server.ts';
-import type { CheckJson } from '../eslint-plugin/cli/lockproof.ts';
+import type { CheckJson } from '../support/hosts/command-line.ts';
 import { checkCommand, root, timeNode } from './check-timing.ts';
 
 const isScript = ({ file }: { file: string }): boolean => /\.[cm]?[jt]sx?$/.test(file);

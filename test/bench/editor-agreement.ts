@@ -3,7 +3,7 @@ import { basename, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { ScanProgress, ScanRequest } from '../../extension/src/protocol/messages.ts';
 import { LanguageServer } from '../extension/support/language-server.ts';
-import type { CheckJson } from '../eslint-plugin/cli/lockproof.ts';
+import type { CheckJson } from '../support/hosts/command-line.ts';
 import { checkCommand, root, timeNode } from './check-timing.ts';
 
 async function listScanFindings(project: string, files: readonly string[]): Promise<string[]> {

@@ -7,7 +7,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { check } from '../eslint-plugin/cli/lockproof.ts';
+import { check } from '../support/hosts/command-line.ts';
 import { buildProject } from '../support/project.ts';
 import { recordWork, sumWork } from '../support/work.ts';
 import { FIXTURES } from './work-fixtures.ts';

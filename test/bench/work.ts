@@ -11,7 +11,7 @@ import { existsSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Work } from '../../eslint-plugin/src/project/cache/work.ts';
-import { check, lockproofHere } from '../eslint-plugin/cli/lockproof.ts';
+import { check, lockproofHere } from '../support/hosts/command-line.ts';
 import { buildProject } from '../support/project.ts';
 import { recordResults, recordWork, sumWork } from '../support/work.ts';
 import { checkOutCommits, listHistories, type History } from './history.ts';

@@ -1,7 +1,8 @@
 import { afterAll, expect, it } from 'vitest';
-import { createProject, type Project } from '../extension/support/project.ts';
+import { createProject } from '../extension/support/project.ts';
 import { LOCK_SERVICE } from '../extension/support/samples.ts';
-import { lockproof } from '../eslint-plugin/cli/lockproof.ts';
+import { lockproof } from '../support/hosts/command-line.ts';
+import type { Project } from '../support/project.ts';
 import { ownVscode } from './workbench/vscode.ts';
 
 const vscode = await ownVscode();

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { createShop, type Project } from '../extension/support/project.ts';
+import { createShop } from '../extension/support/project.ts';
+import type { Project } from '../support/project.ts';
 import { WRONG } from '../support/wrong-go.ts';
 import { poll } from './workbench/poll.ts';
 import { ownVscode } from './workbench/vscode.ts';

@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lint, root, type LintOptions } from './lint.ts';
+import { lint, type LintOptions } from '../support/hosts/eslint.ts';
+import { root } from '../support/project.ts';
 
 async function rulesReporting(file: string, options?: LintOptions) {
   const code = readFileSync(join(import.meta.dirname, 'fixtures/accidents', file), 'utf8');

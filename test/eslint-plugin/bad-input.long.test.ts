@@ -3,7 +3,7 @@ import * as espree from 'espree';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, test } from 'vitest';
-import { plugin } from './plugin.ts';
+import { plugin } from '../support/hosts/eslint.ts';
 
 const WRONG = `export async function run(redis, key, work) {
   const ok = await redis.set(key, 'locked', 'PX', 8000, 'NX');

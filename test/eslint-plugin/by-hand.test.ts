@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lint, root } from './lint.ts';
+import { lint } from '../support/hosts/eslint.ts';
+import { root } from '../support/project.ts';
 import { locked } from './rules/snippets.ts';
 
 const IOREDIS =

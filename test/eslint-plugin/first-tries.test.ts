@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
+import { plugin } from '../support/hosts/eslint.ts';
 import { SNIPPETS } from './first-tries.ts';
-import { plugin } from './plugin.ts';
 import { inProject } from './rules/projects.ts';
 
 /** No fix rewrites a GET that answers a callback, or a promisified method of an unknown client. */

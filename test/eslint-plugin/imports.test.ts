@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { plugin } from '../support/hosts/eslint.ts';
 import { projectForTest, type Project } from '../support/project.ts';
-import { plugin } from './plugin.ts';
 
 let folder: string;
 let write: Project['write'];

@@ -1,10 +1,10 @@
 /** `settings.lockproof.language`: on each sample of the rules' pages, the Chinese reports say what the English ones say. */
 import type { Linter } from 'eslint';
 import { expect, test } from 'vitest';
+import { plugin } from '../support/hosts/eslint.ts';
 import { messagesOf } from './pages/lint-block.ts';
 import { readExamples, type Block } from './pages/page.ts';
 import { SUGGESTIONS } from '../../eslint-plugin/src/fixes/texts/titles.ts';
-import { plugin } from './plugin.ts';
 
 const inLanguage = (block: Block, language: string): Block => ({
   ...block,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { LIBRARIES } from '../../eslint-plugin/engine/knowledge/libraries.ts';
 import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
-import { setUp } from './project/support.ts';
+import { setUp } from '../support/hosts/api.ts';
 
 /** The key has no lock word, so only the library shows that it is a lock. */
 const KEY = "'crane:' + id";

@@ -1,7 +1,7 @@
 /** The map of a project's locks: an acquire in one file and its release in another are one lock. */
 import { relative } from 'node:path';
 import { expect, it } from 'vitest';
-import { setUp } from './project/support.ts';
+import { setUp } from '../support/hosts/api.ts';
 
 /** The decided locks of a project, and the messages for each of its files. */
 async function checkAll(files: Readonly<Record<string, string>>) {

@@ -1,7 +1,7 @@
 /** The plugin does not keep the linter's trees. */
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { WRONG } from './project/support.ts';
+import { WRONG } from './project/samples.ts';
 
 const SCRIPT = `
 import { setImmediate } from 'node:timers/promises';

@@ -4,12 +4,13 @@
  */
 import { expect, test } from 'vitest';
 import { draw } from '../../scripts/quality/draw.ts';
+import type { Files } from '../support/project.ts';
 import { isInShare } from '../support/share.ts';
-import { isScript, manifest, type Files } from './fixes/fix-project.ts';
+import { isScript, manifest } from './fixes/fix-project.ts';
 import { renameLocals } from './fixes/golden/rename-locals.ts';
 import { moveDeclarations, moveStrings, type Choose } from './metamorphic/moves.ts';
 import { listPrograms, type Program } from './metamorphic/programs.ts';
-import { setUp } from './project/support.ts';
+import { setUp } from '../support/hosts/api.ts';
 
 /** Returns the files that replace one file, or null if the change does not apply to it. */
 type Change = (path: string, text: string, choose: Choose, program: Program) => Files | null;

@@ -1,6 +1,7 @@
 /** SET and EVAL in the forms of two libraries, on a client whose library is unknown. */
 import { expect, test } from 'vitest';
-import { CLIENT, CORRECT, setUp } from './project/support.ts';
+import { setUp } from '../support/hosts/api.ts';
+import { CLIENT, CORRECT } from './project/samples.ts';
 
 const IOREDIS = CORRECT.replace(CLIENT, '').replace('(id,', '(redis, id,');
 const MIXED = IOREDIS.replace("'PX', 8000, 'NX'", '{ PX: 8000, NX: true }');

@@ -4,7 +4,7 @@ import { mutateLocks } from '../../scripts/quality/mutants.ts';
 import { MUTATIONS } from '../../scripts/quality/mutations.ts';
 import { isInShare } from '../support/share.ts';
 import { listExamples, listGoldenResults } from './mutants/corpus.ts';
-import { setUp } from './project/support.ts';
+import { setUp } from '../support/hosts/api.ts';
 
 const GOLDEN_SHARE = 0.08;
 

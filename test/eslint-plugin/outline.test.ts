@@ -1,6 +1,6 @@
 /** What editors draw of a lock: each report leads to the other half of its bug. */
 import { expect, it } from 'vitest';
-import { findingOf } from './project/support.ts';
+import { findingOf } from '../support/hosts/api.ts';
 
 const UNLOCK = `const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";`;
 

@@ -1,8 +1,8 @@
 /** Every example of a rule, on its page or in `fixtures/rule-examples`, is linted, and every diff is compared with the real fix. */
 import { describe, expect, test } from 'vitest';
+import { plugin, ruleNamed } from '../support/hosts/eslint.ts';
 import { checkClaim, reportNamed } from './pages/claim.ts';
 import { readExamples, readPage, type Page } from './pages/page.ts';
-import { plugin, ruleNamed } from './plugin.ts';
 
 const RULES = Object.keys(plugin.rules);
 

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { root } from './lint.ts';
-import { plugin } from './plugin.ts';
+import { plugin } from '../support/hosts/eslint.ts';
+import { root } from '../support/project.ts';
 
 const manifest = JSON.parse(readFileSync(join(root, 'eslint-plugin/package.json'), 'utf8')) as {
   name: string;

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
 import { IS_DEEP } from '../support/depth.ts';
-import { plugin } from './plugin.ts';
+import { plugin } from '../support/hosts/eslint.ts';
 import { program } from './programs.ts';
 
 /** Every text holds the name '', so that the gate is open for all. */

@@ -5,8 +5,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { join } from 'node:path';
 import { IS_DEEP } from '../support/depth.ts';
-import { root } from './lint.ts';
-import { plugin } from './plugin.ts';
+import { plugin } from '../support/hosts/eslint.ts';
+import { root } from '../support/project.ts';
 import { program } from './programs.ts';
 
 const all = plugin.configs.all;

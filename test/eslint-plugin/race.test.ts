@@ -1,6 +1,6 @@
 /** What a hover and a picture tell of a finding: who does what, on which line, and whose lock it is then. */
 import { expect, it } from 'vitest';
-import { findingOf } from './project/support.ts';
+import { findingOf } from '../support/hosts/api.ts';
 
 const HEAD = `import { Redis } from 'ioredis';
 import { randomUUID } from 'node:crypto';

@@ -9,9 +9,10 @@ import ts from 'typescript';
 import { describe, expect, test, vi } from 'vitest';
 import { copyOutside } from '../support/copy-outside.ts';
 import { requireOwnProcess } from '../support/own-process.ts';
+import { root } from '../support/project.ts';
 import { ownRedis } from '../support/redis.ts';
 import { manifest } from './fixes/fix-project.ts';
-import { lint, root } from './lint.ts';
+import { lint } from '../support/hosts/eslint.ts';
 import { connect, FOLDER, pathOf, repairs, runOf, textOf, type Repair } from './repair-pairs.ts';
 
 const TTL_MS = 500;

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
 import { mayContainLock } from '../../eslint-plugin/src/workspace/prefilter.ts';
-import { root } from './lint.ts';
-import { plugin } from './plugin.ts';
+import { plugin } from '../support/hosts/eslint.ts';
+import { root } from '../support/project.ts';
 
 const PACKAGES = [
   'acorn',

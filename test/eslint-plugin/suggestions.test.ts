@@ -9,7 +9,7 @@ import { copyOutside } from '../support/copy-outside.ts';
 import { ownRedis } from '../support/redis.ts';
 import { until } from '../support/until.ts';
 import { manifest } from './fixes/fix-project.ts';
-import { lint } from './lint.ts';
+import { lint } from '../support/hosts/eslint.ts';
 
 interface Locks {
   lock: (sku: string) => Promise<boolean>;

@@ -3,7 +3,7 @@ import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, test } from 'vitest';
 import { START } from '../engine/checkers/analyzed.ts';
-import { plugin } from './plugin.ts';
+import { plugin } from '../support/hosts/eslint.ts';
 
 const SURROUNDINGS: Readonly<Record<string, (lines: string) => string>> = {
   'a route': (lines) => `router.post('/pay', signedIn, async ({ params: { id } }) => { ${lines} });`,

@@ -5,9 +5,8 @@ import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, test } from 'vitest';
 import { expectMarkedFindings, readArchive } from '../support/cases.ts';
-import { root } from './lint.ts';
-import { nameOf } from './pages/lint-block.ts';
-import { plugin } from './plugin.ts';
+import { nameOf, plugin } from '../support/hosts/eslint.ts';
+import { root } from '../support/project.ts';
 
 const FOLDER = join(import.meta.dirname, 'fixtures/verdicts');
 const linter = new Linter({ cwd: root });

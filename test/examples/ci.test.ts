@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { lockproof, root } from '../eslint-plugin/cli/lockproof.ts';
-import { project } from '../eslint-plugin/cli/project.ts';
+import { lockproof, project } from '../support/hosts/command-line.ts';
+import { root } from '../support/project.ts';
 
 const read = (name: string): unknown => parse(readFileSync(join(root, 'examples', name), 'utf8'));
 

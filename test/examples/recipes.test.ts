@@ -6,8 +6,8 @@ import { createLocks, LeaseLostError, LockBusyError, LockUnavailableError, type 
 import { expect, test, vi } from 'vitest';
 import { oncePerTick } from '../../examples/recipes/src/once-per-tick.ts';
 import { withSlot } from '../../examples/recipes/src/slots.ts';
-import { checkJson, root } from '../eslint-plugin/cli/lockproof.ts';
-import { project } from '../eslint-plugin/cli/project.ts';
+import { checkJson, project } from '../support/hosts/command-line.ts';
+import { root } from '../support/project.ts';
 import { patientQuorum } from '../support/quorum.ts';
 import { ownRedis } from '../support/redis.ts';
 import { until } from '../support/until.ts';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { CodeActionTriggerKind, DiagnosticSeverity } from 'vscode-languageserver/node';
 import { RaceRequest } from '../../extension/src/protocol/messages.ts';
 import { FINISH, MUTEX, mutexCaller, REDIS, START } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer({ isExtension: true });
 

@@ -10,7 +10,7 @@ import {
 } from 'vscode-languageserver/node';
 import { wrongLock } from './support/project.ts';
 import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, REDIS, START } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const RULE = 'lockproof/no-blind-release';
 const ACQUIRE = "redis.set(lockKey, crypto.randomUUID(), 'PX', 900, 'NX')";

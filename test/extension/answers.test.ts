@@ -1,9 +1,10 @@
 /** A finding's related locations, hover and translation, also in Lua. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { DebugInfoRequest } from '../../extension/src/protocol/messages.ts';
+import type { Project } from '../support/project.ts';
 import { LanguageServer } from './support/language-server.ts';
 import type { OpenDocument } from './support/open-document.ts';
-import { createProject, wrongLock, type Project } from './support/project.ts';
+import { createProject, wrongLock } from './support/project.ts';
 
 let project: Project;
 let server: LanguageServer;

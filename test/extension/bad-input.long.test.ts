@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { Project } from '../support/project.ts';
 import { LanguageServer } from './support/language-server.ts';
-import { createProject, wrongLock, type Project } from './support/project.ts';
+import { createProject, wrongLock } from './support/project.ts';
 import {
   wrongLockAmongDecorators,
   wrongLockInCommonJs,

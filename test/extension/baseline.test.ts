@@ -6,10 +6,10 @@ import { DiagnosticSeverity } from 'vscode-languageserver/node';
 import { writeImport, writeLock } from '../eslint-plugin/cli/baselines/faulty-helpers.ts';
 import { FILE, writeRecorded } from '../eslint-plugin/cli/baseline-project.ts';
 import { GATE, GATE_IMPORT, USES } from '../eslint-plugin/cli/gate-project.ts';
-import { check } from '../eslint-plugin/cli/lockproof.ts';
+import { check } from '../support/hosts/command-line.ts';
 import type { OpenDocument } from './support/open-document.ts';
 import { MUTEX, mutexCaller } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer({ isExtension: true });
 const { Error: ERROR, Hint: HINT } = DiagnosticSeverity;

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { AnnotateRequest, OpenLocksRequest } from '../../extension/src/protocol/messages.ts';
 import { MUTEX, mutexCaller } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer({ isExtension: true });
 const listOpenLocks = () => server.connection.sendRequest(OpenLocksRequest);

@@ -10,9 +10,9 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.ts';
-import { lockproof } from '../eslint-plugin/cli/lockproof.ts';
+import { lockproof } from '../support/hosts/command-line.ts';
 import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller, REDIS } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 type Files = Record<string, string>;
 type Workspace = ReturnType<typeof createWorkspace>;

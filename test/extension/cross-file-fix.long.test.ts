@@ -8,7 +8,7 @@ import type { OpenDocument } from './support/open-document.ts';
 import { createShop } from './support/project.ts';
 import { MUTEX, mutexCaller, REDIS } from './support/samples.ts';
 import { splitLocks, tryShop } from './support/shop.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer({ isExtension: true });
 

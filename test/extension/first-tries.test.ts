@@ -1,7 +1,7 @@
 /** The editor reports the snippets with which people first try the rules, as ESLint does. */
 import { expect, it } from 'vitest';
 import { SNIPPETS } from '../eslint-plugin/first-tries.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer();
 

@@ -18,7 +18,7 @@ import {
 } from '../../extension/src/protocol/messages.ts';
 import { createProject, repairedLock } from './support/project.ts';
 import { createFillers, HANDED_OVER, MUTEX, mutexCaller } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const trusted = await shareServer({ isExtension: true, trusted: true });
 const restricted = await shareServer({ isExtension: true });

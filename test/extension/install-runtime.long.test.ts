@@ -10,7 +10,7 @@ import { isUncPath } from '../../eslint-plugin/src/cli/install/manager.ts';
 import { projectForSuite } from '../support/project.ts';
 import { until } from '../support/until.ts';
 import { repairedLock, wrongLock } from './support/project.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const { folder: tools } = projectForSuite();
 writeFileSync(join(tools, 'pnpm'), '#!/bin/sh\n. ./install.sh\n', { mode: 0o755 });

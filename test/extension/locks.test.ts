@@ -14,7 +14,7 @@ import type { Settings } from '../../extension/src/protocol/settings.ts';
 import { until } from '../support/until.ts';
 import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller, START } from './support/samples.ts';
 import { wrongLock } from './support/project.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer();
 const { connection } = server;

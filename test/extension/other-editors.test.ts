@@ -5,7 +5,7 @@ import { until } from '../support/until.ts';
 import { BUNDLE, LanguageServer } from './support/language-server.ts';
 import { createProject } from './support/project.ts';
 import { BLIND_KV, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller } from './support/samples.ts';
-import { createWorkspace } from './support/workspace.ts';
+import { createWorkspace } from '../support/hosts/language-server.ts';
 
 it('pushes diagnostics, also for a change in another file, and fixes across files without trust', async () => {
   const project = createProject();

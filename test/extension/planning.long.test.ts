@@ -18,7 +18,7 @@ import { withFileName } from '../../extension/src/server/analysis/messages.ts';
 import type { OpenDocument } from './support/open-document.ts';
 import { addPlanGate, holdPlans } from './support/plan-gate.ts';
 import { MUTEX, mutexCaller, READ_MUTEX, REDIS } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer({ isExtension: true, trusted: true });
 const { connection } = server;

@@ -1,8 +1,9 @@
 /** The bundled server as a process of its own: a wrong lock, its diagnostics, its quick fix. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DiagnosticSeverity, type Diagnostic } from 'vscode-languageserver/node';
+import type { Project } from '../support/project.ts';
 import { LanguageServer } from './support/language-server.ts';
-import { createProject, repairedLock, wrongLock, type Project } from './support/project.ts';
+import { createProject, repairedLock, wrongLock } from './support/project.ts';
 import { wrongLockInJavaScript } from './support/texts.ts';
 
 let server: LanguageServer;

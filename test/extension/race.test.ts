@@ -3,11 +3,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { MarkupContent } from 'vscode-languageserver/node';
 import { renderPage } from '../../extension/src/client/race/page.ts';
 import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.ts';
+import type { Project } from '../support/project.ts';
 import { LanguageServer } from './support/language-server.ts';
 import type { OpenDocument } from './support/open-document.ts';
-import { createProject, wrongLock, type Project } from './support/project.ts';
+import { createProject, wrongLock } from './support/project.ts';
 import { COMPARE_AND_DELETE, FINISH, REDIS, START } from './support/samples.ts';
-import { createWorkspace } from './support/workspace.ts';
+import { createWorkspace } from '../support/hosts/language-server.ts';
 
 let project: Project;
 let server: LanguageServer;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { readMarkdown } from '../support/markdown.ts';
-import { setUp } from '../eslint-plugin/project/support.ts';
+import { setUp } from '../support/hosts/api.ts';
 import { wrongLock } from './support/project.ts';
 
 const extension = resolve(import.meta.dirname, '../../extension');

@@ -6,7 +6,7 @@ import { RaceRequest, type RepairByHand } from '../../extension/src/protocol/mes
 import { commandLink } from '../../extension/src/protocol/names.ts';
 import type { OpenDocument } from './support/open-document.ts';
 import { REDIS } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer({ isExtension: true });
 const otherEditor = await shareServer();

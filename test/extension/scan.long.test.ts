@@ -11,9 +11,10 @@ import {
   type ScanPart,
   type ScanUpdate,
 } from '../../extension/src/protocol/messages.ts';
+import type { Project } from '../support/project.ts';
 import { until } from '../support/until.ts';
 import { LanguageServer } from './support/language-server.ts';
-import { createProject, wrongLock, type Project } from './support/project.ts';
+import { createProject, wrongLock } from './support/project.ts';
 
 const FILES = 5_000;
 /** Every so many files one has a wrong lock. */

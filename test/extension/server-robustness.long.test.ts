@@ -13,11 +13,12 @@ import {
   type Diagnostic,
 } from 'vscode-languageserver/node';
 import { TrustedNotification } from '../../extension/src/protocol/messages.ts';
+import type { Project } from '../support/project.ts';
 import { until } from '../support/until.ts';
 import { WRONG } from '../support/wrong-go.ts';
 import { BUNDLE, LanguageServer } from './support/language-server.ts';
 import type { OpenDocument } from './support/open-document.ts';
-import { createProject, repairedLock, wrongLock, type Project } from './support/project.ts';
+import { createProject, repairedLock, wrongLock } from './support/project.ts';
 
 const TOKEN = 'lockproof/require-unique-token';
 const RELEASE = 'lockproof/no-blind-release';

@@ -10,7 +10,7 @@ import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.t
 import { until } from '../support/until.ts';
 import type { OpenDocument } from './support/open-document.ts';
 import { HANDED_OVER, MUTEX, mutexCaller, TESTED_LOCK } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer({ isExtension: true });
 const { connection } = server;

@@ -6,7 +6,7 @@ import { until } from '../support/until.ts';
 import { LanguageServer } from './support/language-server.ts';
 import { createProject, wrongLock } from './support/project.ts';
 import { MUTEX, mutexCaller, REDIS } from './support/samples.ts';
-import { createWorkspace, shareServer } from './support/workspace.ts';
+import { createWorkspace, shareServer } from '../support/hosts/language-server.ts';
 
 const server = await shareServer({ isExtension: true });
 

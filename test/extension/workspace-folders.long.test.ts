@@ -10,7 +10,7 @@ import {
 import { LanguageServer } from './support/language-server.ts';
 import { FINISH, MUTEX, mutexCaller, REDIS, START } from './support/samples.ts';
 import { createProject } from './support/project.ts';
-import { createWorkspace } from './support/workspace.ts';
+import { createWorkspace } from '../support/hosts/language-server.ts';
 
 const RESTOCK = `${REDIS}export async function restock(work) {
   if (!(await redis.set('restock:lock', 'running', 'EX', 60, 'NX'))) return;

@@ -1,8 +1,10 @@
 /** `check --fix` in a project that a real Biome checks. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { project, WRONG } from '../eslint-plugin/cli/project.ts';
-import { install, root, run } from './support.ts';
+import { WRONG } from '../eslint-plugin/cli/samples.ts';
+import { project } from '../support/hosts/command-line.ts';
+import { root } from '../support/project.ts';
+import { install, run } from './support.ts';
 
 test('a file still passes `biome check` after its fix, unless the project is not trusted', async () => {
   const cwd = project([], { 'biome.json': '{}', 'trusted.js': WRONG, 'untrusted.js': WRONG });

@@ -4,9 +4,9 @@ import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { projectForSuite } from '../support/project.ts';
+import { projectForSuite, root } from '../support/project.ts';
 import { commands, installs } from './commands.ts';
-import { install, pack, packageNameOf, root, writeProject } from './support.ts';
+import { install, pack, packageNameOf, writeProject } from './support.ts';
 
 const ADDRESS = 'redis://127.0.0.1:6379';
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listMarkdownFiles } from '../runtime/pages/page.ts';
 import { readMarkdown } from '../support/markdown.ts';
-import { root } from './support.ts';
+import { root } from '../support/project.ts';
 
 export interface Shown {
   command: string;

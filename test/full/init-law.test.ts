@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { project } from '../eslint-plugin/cli/project.ts';
-import { projectForSuite } from '../support/project.ts';
-import { INIT, install, root, run, writeProject } from './support.ts';
+import { project } from '../support/hosts/command-line.ts';
+import { projectForSuite, root } from '../support/project.ts';
+import { INIT, install, run, writeProject } from './support.ts';
 
 const LOCK = `import { Redis } from 'ioredis';
 

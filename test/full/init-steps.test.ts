@@ -2,9 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { project } from '../eslint-plugin/cli/project.ts';
 import { INSTALL, installFakePnpm } from '../support/fake-pnpm.ts';
-import { INIT, root } from './support.ts';
+import { project } from '../support/hosts/command-line.ts';
+import { root } from '../support/project.ts';
+import { INIT } from './support.ts';
 
 test.each([
   ['install', 'kill -TERM $SCRIPT; exec sleep 600', ['package.json', 'pnpm-workspace.yaml']],

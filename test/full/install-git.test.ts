@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { createService, expectRepairInProduction, npx } from '../eslint-plugin/cli/installed-service.ts';
-import { WRONG } from '../eslint-plugin/cli/project.ts';
-import { install, root, run } from './support.ts';
+import { WRONG } from '../eslint-plugin/cli/samples.ts';
+import { root } from '../support/project.ts';
+import { install, run } from './support.ts';
 
 const SLOW = { timeout: 900_000 };
 

@@ -3,8 +3,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readMarkdown } from '../support/markdown.ts';
-import { projectForSuite } from '../support/project.ts';
-import { install, pack, packageNameOf, root, run, writeProject } from './support.ts';
+import { projectForSuite, root } from '../support/project.ts';
+import { install, pack, packageNameOf, run, writeProject } from './support.ts';
 
 const readme = readFileSync(join(root, 'eslint-plugin/README.md'), 'utf8');
 const { fences } = readMarkdown('eslint-plugin/README.md', readme);

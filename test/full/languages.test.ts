@@ -11,9 +11,9 @@ import { requireToolchains } from '../../scripts/setup/toolchains.ts';
 import { GO_PROGRAMS } from '../eslint-plugin/frontends/programs/go.ts';
 import { JAVA_PROGRAMS } from '../eslint-plugin/frontends/programs/java.ts';
 import { PYTHON_PROGRAMS } from '../eslint-plugin/frontends/programs/python.ts';
-import { projectForTest } from '../support/project.ts';
+import { projectForTest, root } from '../support/project.ts';
 import { ownRedis } from '../support/redis.ts';
-import { root, run } from './support.ts';
+import { run } from './support.ts';
 
 const FIXTURES = join(import.meta.dirname, 'fixtures/languages');
 const CLASSPATH = ['.', process.env.JEDIS_CLASSPATH ?? join(FIXTURES, 'jedis')].join(delimiter);

@@ -4,9 +4,9 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startSurroundings, type Surroundings } from '../examples/frameworks/surroundings.ts';
-import { projectForSuite } from '../support/project.ts';
+import { projectForSuite, root } from '../support/project.ts';
 import { until } from '../support/until.ts';
-import { install, pack, root, run, writeProject } from './support.ts';
+import { install, pack, run, writeProject } from './support.ts';
 
 const LAYOUT = 'export default ({ children }) => <html><body>{children}</body></html>;\n';
 

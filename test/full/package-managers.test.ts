@@ -6,9 +6,9 @@ import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extensi
 import { ADD_RUNTIME } from '../../extension/src/protocol/names.ts';
 import { LanguageServer } from '../extension/support/language-server.ts';
 import { MUTEX, mutexCaller, REDIS } from '../extension/support/samples.ts';
-import { projectForSuite } from '../support/project.ts';
+import { projectForSuite, root as lockproofClone } from '../support/project.ts';
 import { ownRedis } from '../support/redis.ts';
-import { INIT, install, pack, root as lockproofClone, run, writeProject } from './support.ts';
+import { INIT, install, pack, run, writeProject } from './support.ts';
 
 const LOCK = `${REDIS}export async function ship(id, work) {
   if (!(await redis.set(\`ship:lock:\${id}\`, 'locked', 'PX', 8000, 'NX'))) return;

@@ -5,8 +5,8 @@ import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { findTool } from '../../scripts/tools/find-tool.ts';
-import { projectForSuite } from '../support/project.ts';
-import { install, pack, root, run, writeProject } from './support.ts';
+import { projectForSuite, root } from '../support/project.ts';
+import { install, pack, run, writeProject } from './support.ts';
 
 const { folder } = projectForSuite();
 const tarballs: Record<string, string> = {};

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { projectForSuite, projectForTest } from '../support/project.ts';
+import { projectForSuite, projectForTest, root } from '../support/project.ts';
 import { clones, ofRepository } from './commands.ts';
-import { root, run, writeProject } from './support.ts';
+import { run, writeProject } from './support.ts';
 
 /** These run with every change. */
 const continuous = readFileSync(join(root, '.ci/run'), 'utf8').split('\n');

@@ -1,7 +1,8 @@
 /** The short form of the long run: some processes, the same locks, random faults. How fast it goes is not judged here. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root, run } from './support.ts';
+import { root } from '../support/project.ts';
+import { run } from './support.ts';
 
 interface Report {
   acquisitions: number;

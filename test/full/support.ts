@@ -1,11 +1,9 @@
 /** Projects of users: packed tarballs, a folder of their own, an install. */
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { writeFiles } from '../support/project.ts';
 
 export const run = promisify(execFile);
-export const root = join(import.meta.dirname, '../..');
 
 export { packTarball as pack } from '../../scripts/package/tarball.ts';
 

@@ -4,7 +4,7 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requireTools } from '../../scripts/setup/tools.mjs';
-import { WRONG } from '../eslint-plugin/cli/project.ts';
+import { WRONG } from '../eslint-plugin/cli/samples.ts';
 import { projectForSuite } from '../support/project.ts';
 import { install, pack, run, writeProject } from './support.ts';
 

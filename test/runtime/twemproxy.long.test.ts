@@ -9,7 +9,7 @@ import { afterAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { freePort } from '../../runtime/src/testing/redis-server.ts';
 import { requireTools } from '../../scripts/setup/tools.mjs';
-import { lockproof } from '../eslint-plugin/cli/lockproof.ts';
+import { lockproof } from '../support/hosts/command-line.ts';
 import { projectForSuite } from '../support/project.ts';
 
 requireTools({ commands: ['nutcracker'], apt: ['nutcracker'], brew: ['twemproxy'] });

@@ -2,7 +2,7 @@
 import { chmodSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { VERSION } from '../../eslint-plugin/src/support/version.ts';
-import { project } from '../eslint-plugin/cli/project.ts';
+import { project } from './hosts/command-line.ts';
 
 /** Leaves behind what pnpm's install does. */
 export const INSTALL = `mkdir -p node_modules/lockproof; echo '"${VERSION}"' >node_modules/lockproof/package.json; echo lockproof >pnpm-lock.yaml`;

@@ -1,5 +1,5 @@
 /** A chain of services. Each method holds a lock from an imported class, branches often, and calls the next service. */
-import type { Project } from '../../extension/support/project.ts';
+import type { Project } from '../../support/project.ts';
 
 const SERVICES = ['Order', 'Payment', 'Stock', 'Delivery'];
 const ACTIONS = ['create', 'confirm', 'amend', 'suspend', 'resume', 'cancel'];

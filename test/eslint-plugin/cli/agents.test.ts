@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { lockproofHere, root } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { LINTER, lockproofHere, project } from '../../support/hosts/command-line.ts';
+import { root } from '../../support/project.ts';
+import { WRONG } from './samples.ts';
 
 test('--format agent prints a line for each finding, with its fix', async () => {
   const wrong = WRONG.replace('set(key', "set('a: b'").replace('del(key', "del('a: b'");

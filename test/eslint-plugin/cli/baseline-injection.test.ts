@@ -1,12 +1,12 @@
 /** A baseline notices a new lock whose function receives the recorded helper, and does not import it. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ESLint, type Linter } from 'eslint';
+import type { Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
 import { expect, test } from 'vitest';
+import { lintFolder } from '../../support/hosts/eslint.ts';
 import { CLIENT } from './gate-project.ts';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project } from './project.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
 
 const FILE = 'known.json';
 
@@ -55,7 +55,7 @@ async function record(files: Record<string, string>) {
   };
   const lint = async (): Promise<string[]> => {
     const overrideConfig = [lockproof.configs.ci] as Linter.Config[];
-    const results = await new ESLint({ cwd, overrideConfigFile: true, overrideConfig }).lintFiles('.');
+    const results = await lintFolder(cwd, overrideConfig);
     return results.flatMap(({ filePath, errorCount }) => (errorCount > 0 ? basename(filePath) : []));
   };
   return { cwd, edit, lint };

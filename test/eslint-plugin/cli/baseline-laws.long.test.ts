@@ -7,7 +7,7 @@ import { draw, SEED } from '../../../scripts/quality/draw.ts';
 import { FAULTS, writeImport, writeLock, type Fault } from './baselines/faulty-helpers.ts';
 import { isInShare } from '../../support/share.ts';
 import { FILE, record, RELEASES, writeRecorded } from './baseline-project.ts';
-import { check } from './lockproof.ts';
+import { check } from '../../support/hosts/command-line.ts';
 
 const SOURCES = [
   'lib/locks.js',

@@ -1,11 +1,11 @@
 /** A project with a configured baseline, as `check` and ESLint see it. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ESLint, type Linter } from 'eslint';
+import type { Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
+import { lintFolder } from '../../support/hosts/eslint.ts';
 import { writeProject, type Fault } from './baselines/faulty-helpers.ts';
-import { check } from './lockproof.ts';
-import { LINTER, project } from './project.ts';
+import { check, LINTER, project } from '../../support/hosts/command-line.ts';
 
 export const FILE = 'known.json';
 
@@ -24,7 +24,7 @@ export async function record(files: Record<string, string>, ...flags: string[]) 
       writeFileSync(join(cwd, name), text);
     },
     lint: async (path = '.') => {
-      const results = await new ESLint({ cwd, overrideConfigFile: true, overrideConfig }).lintFiles(path);
+      const results = await lintFolder(cwd, overrideConfig, { pattern: path });
       return results.flatMap(({ filePath, messages }) =>
         messages.map((each) => ({ ...each, file: basename(filePath) })),
       );

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { FILE, record } from './baseline-project.ts';
 import { CALLERS, IMPORT, PLAIN, section } from './helper-project.ts';
-import { check, checkJson } from './lockproof.ts';
-import { WRONG } from './project.ts';
+import { check, checkJson } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const inline = (name: string, prefix = name): string =>
   WRONG.replace('run(key, work) {', `${name}(id, work) {\n  const key = '${prefix}:lock:' + id;`);

@@ -6,8 +6,7 @@ import { writeImport, writeLock } from './baselines/faulty-helpers.ts';
 import { NEW_LOCK, UNREAD_KEYS } from './baselines/unread-keys.ts';
 import { FILE, record, writeRecorded } from './baseline-project.ts';
 import { IMPORT, PLAIN } from './helper-project.ts';
-import { check, checkJson } from './lockproof.ts';
-import { project } from './project.ts';
+import { check, checkJson, project } from '../../support/hosts/command-line.ts';
 
 async function listFailing(cwd: string, ...parts: string[]): Promise<string[]> {
   const failing: string[] = [];

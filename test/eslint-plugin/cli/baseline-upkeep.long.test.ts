@@ -9,7 +9,7 @@ import { writeImport, writeLock, writeProject } from './baselines/faulty-helpers
 import { FILE, record } from './baseline-project.ts';
 import { CLIENT, GATE, GATE_IMPORT, inline, USES } from './gate-project.ts';
 import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.ts';
-import { check, checkJson } from './lockproof.ts';
+import { check, checkJson } from '../../support/hosts/command-line.ts';
 
 describe('a recorded helper', () => {
   test.each(Object.entries(USES))('fails on a new %s, with one message', async (kind, use) => {

@@ -3,8 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.ts';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project } from './project.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
 
 type Files = Readonly<Record<string, string>>;
 

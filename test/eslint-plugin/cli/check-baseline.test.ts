@@ -2,8 +2,8 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format } from 'prettier';
 import { describe, expect, test } from 'vitest';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 /** As the first release wrote it, run in the project's root. */
 const VERSION_1 = JSON.stringify({

@@ -6,10 +6,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IS_DEEP } from '../../support/depth.ts';
 import { anyChange, applyChange, INITIAL_FILES } from '../project/changing-project.ts';
-import { blindLock, CLIENT } from '../project/support.ts';
 import { recordWork } from '../../support/work.ts';
-import { check, ESLINT, lockproofHere } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, ESLINT, LINTER, lockproofHere, project } from '../../support/hosts/command-line.ts';
+import { blindLock, CLIENT } from '../project/samples.ts';
+import { WRONG } from './samples.ts';
 
 const CACHE = 'node_modules/.cache/lockproof';
 

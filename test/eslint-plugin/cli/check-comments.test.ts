@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { writeProject } from './baselines/faulty-helpers.ts';
 import { CALLERS, OPTIONAL } from './helper-project.ts';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const NEXT = '// lockproof-disable-next-line';
 const aboveRelease = (comment: string): string => WRONG.replace('  try', `${comment}\n  try`);

@@ -2,13 +2,20 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ESLint, type Linter } from 'eslint';
+import type { Linter } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
+import { lintFolder } from '../../support/hosts/eslint.ts';
 import { WRONG as WRONG_GO } from '../../support/wrong-go.ts';
-import { checkJson, lockproofHere, type CheckJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import {
+  checkJson,
+  LINTER,
+  lockproofHere,
+  project,
+  type CheckJson,
+} from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const git = (cwd: string, ...args: string[]) =>
   execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args], {
@@ -127,7 +134,7 @@ def run(work):
   test('is linted by ESLint if the application imports it', async () => {
     const cwd = project([], { 'spec/a.js': WRONG, 'spec/b.js': WRONG, 'main.js': "import './spec/a.js';" });
     const overrideConfig = [lockproof.configs.recommended] as Linter.Config[];
-    const results = await new ESLint({ cwd, overrideConfigFile: true, overrideConfig }).lintFiles('spec');
+    const results = await lintFolder(cwd, overrideConfig, { pattern: 'spec' });
     expect(results.map(({ messages }) => messages.length)).toEqual([2, 0]);
   });
 

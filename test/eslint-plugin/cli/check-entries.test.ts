@@ -2,8 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project } from './project.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
 
 const CLIENT = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 

@@ -4,8 +4,8 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { WRONG as WRONG_GO } from '../../support/wrong-go.ts';
-import { check, checkJson, lockproof } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, checkJson, LINTER, lockproof, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const wrongAt = (...names: string[]): Record<string, string> =>
   Object.fromEntries(names.map((name) => [name, WRONG]));

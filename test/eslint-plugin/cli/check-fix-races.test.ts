@@ -3,10 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test, vi } from 'vitest';
-import { lint } from '../lint.ts';
+import { lint } from '../../support/hosts/eslint.ts';
 import { ownRedis } from '../../support/redis.ts';
-import { check } from './lockproof.ts';
-import { project } from './project.ts';
+import { check, project } from '../../support/hosts/command-line.ts';
 
 const { server, redis } = await ownRedis();
 

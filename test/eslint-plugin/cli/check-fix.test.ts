@@ -14,8 +14,15 @@ import {
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { replaceFiles } from '../../../eslint-plugin/src/cli/shared/replace-files.ts';
-import { check, checkJson, lockproof, type CheckJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import {
+  check,
+  checkJson,
+  LINTER,
+  lockproof,
+  project,
+  type CheckJson,
+} from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const WITHOUT_RUNTIME = `{
   "name": "shop",

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { check as isFormatted, format } from 'prettier';
 import { expect, test } from 'vitest';
-import { check } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, LINTER, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 /** Narrower than any width that the fixer infers from a file. */
 const STYLE = { parser: 'babel', printWidth: 30, useTabs: true };

@@ -1,7 +1,7 @@
 /** `lockproof check` in a Go project: nothing is installed there, and there is no package.json. */
 import { expect, test } from 'vitest';
 import { projectForTest, type Files } from '../../support/project.ts';
-import { check, type CheckJson } from './lockproof.ts';
+import { check, type CheckJson } from '../../support/hosts/command-line.ts';
 import { WRONG as WITH_REQUEST_CONTEXT } from '../../support/wrong-go.ts';
 
 /** A release on the request's context would be a third finding. */

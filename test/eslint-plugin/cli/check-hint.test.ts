@@ -2,8 +2,9 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check, lockproof, root } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, LINTER, lockproof, project } from '../../support/hosts/command-line.ts';
+import { root } from '../../support/project.ts';
+import { WRONG } from './samples.ts';
 
 test("a line break in a file's name stays inside the hint's line", async () => {
   const name = 'x\n::error::y.js';

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { projectForTest } from '../../support/project.ts';
-import { checkJson, lockproofHere } from './lockproof.ts';
+import { checkJson, lockproofHere } from '../../support/hosts/command-line.ts';
 
 const JAVA = `package com.shop;
 import org.springframework.data.redis.core.StringRedisTemplate;

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const RELEASE = `if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, owner))) console.warn('lost');`;
 const FILES = {

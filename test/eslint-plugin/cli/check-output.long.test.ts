@@ -3,8 +3,16 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check, checkJson, lockproof, root, type CheckJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import {
+  check,
+  checkJson,
+  LINTER,
+  lockproof,
+  project,
+  type CheckJson,
+} from '../../support/hosts/command-line.ts';
+import { root } from '../../support/project.ts';
+import { WRONG } from './samples.ts';
 
 const PASSING = `import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';

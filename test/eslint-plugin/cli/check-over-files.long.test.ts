@@ -1,8 +1,9 @@
 /** `lockproof check --fix` on a lock that one function takes and another gives back, for callers in other files. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createShop, type Project } from '../../extension/support/project.ts';
+import { createShop } from '../../extension/support/project.ts';
 import { splitLocks } from '../../extension/support/shop.ts';
-import { lockproof } from './lockproof.ts';
+import { lockproof } from '../../support/hosts/command-line.ts';
+import type { Project } from '../../support/project.ts';
 
 let shop: Project;
 beforeEach(() => {

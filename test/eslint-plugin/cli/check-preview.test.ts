@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller } from '../../extension/support/samples.ts';
 import { recordWork, sumWork } from '../../support/work.ts';
-import { check } from './lockproof.ts';
-import { project, WRONG } from './project.ts';
+import { check, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const listAdded = (output: string): string[] =>
   Array.from(output.matchAll(/^ +\+ \| (.*?)…?$/gm), ([, line = '']) => line.trim());

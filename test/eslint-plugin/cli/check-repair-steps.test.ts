@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { EXAMPLES } from '../../../eslint-plugin/src/fixes/repairs/examples.ts';
-import { check, checkJson } from './lockproof.ts';
-import { project, WRONG } from './project.ts';
+import { check, checkJson, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 

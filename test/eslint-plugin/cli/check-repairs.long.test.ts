@@ -6,8 +6,8 @@ import type { Command, Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ownRedis } from '../../support/redis.ts';
 import { until } from '../../support/until.ts';
-import { check, checkJson, type CheckJson } from './lockproof.ts';
-import { project, WRONG } from './project.ts';
+import { check, checkJson, project, type CheckJson } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 import { CASES, DEVVIT, KEY, type App, type RepairCase, type Scenario } from './repair-cases.ts';
 
 const { server, redis } = await ownRedis();

@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check, lockproof } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, LINTER, lockproof, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 interface Sarif {
   runs: { results: { message: { text: string }; partialFingerprints: Record<string, string> }[] }[];

@@ -1,7 +1,7 @@
 /** `check --rule`. */
 import { expect, test } from 'vitest';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 test('a run of one rule calls no lock a pass, in any format', async () => {
   const folder = project(LINTER, { 'a.js': WRONG });

@@ -3,8 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { checkJson } from './lockproof.ts';
-import { project } from './project.ts';
+import { checkJson, project } from '../../support/hosts/command-line.ts';
 
 type Files = Record<string, string>;
 

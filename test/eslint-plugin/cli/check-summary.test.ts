@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check, checkJson, lockproof } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, checkJson, LINTER, lockproof, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 test('the summary, the JSON and the baseline count the same findings', async () => {
   const folder = project(LINTER, { 'a.js': WRONG });

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { blindLock, CLIENT } from '../project/support.ts';
 import { recordResults, recordWork, sumWork } from '../../support/work.ts';
-import { check } from './lockproof.ts';
-import { project, WRONG } from './project.ts';
+import { check, project } from '../../support/hosts/command-line.ts';
+import { blindLock, CLIENT } from '../project/samples.ts';
+import { WRONG } from './samples.ts';
 
 const workOf = (cwd: string, ...args: string[]) =>
   recordWork(() => check(cwd, '--no-cache', '--threads', '1', ...args));

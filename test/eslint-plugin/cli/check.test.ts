@@ -5,8 +5,15 @@ import draft04 from 'ajv-draft-04';
 import formats from 'ajv-formats';
 import { expect, test } from 'vitest';
 import { readSarifSchema } from '../../../scripts/setup/sarif-schema.ts';
-import { check, lockproof, lockproofHere, type CheckJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import {
+  check,
+  LINTER,
+  lockproof,
+  lockproofHere,
+  project,
+  type CheckJson,
+} from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const PARSER = ['@typescript-eslint/parser', 'typescript'];
 

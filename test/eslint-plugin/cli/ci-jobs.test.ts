@@ -6,8 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { planJobs } from '../../../eslint-plugin/src/cli/init/jobs.ts';
 import { findInstallRoot, installingAll } from '../../../eslint-plugin/src/cli/workspaces.ts';
-import { lockproof } from './lockproof.ts';
-import { project } from './project.ts';
+import { lockproof, project } from '../../support/hosts/command-line.ts';
 
 type Files = Readonly<Record<string, string | object>>;
 

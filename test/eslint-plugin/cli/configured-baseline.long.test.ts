@@ -6,8 +6,15 @@ import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { CALLERS, IMPORT, PLAIN, section } from './helper-project.ts';
-import { check, checkJson, ESLINT, lockproofHere } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import {
+  check,
+  checkJson,
+  ESLINT,
+  LINTER,
+  lockproofHere,
+  project,
+} from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const BASELINE = 'lockproof-baseline.json';
 const CI = "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];\n";

@@ -2,7 +2,7 @@
 import { join, relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { findDockerFaults } from '../../../eslint-plugin/src/cli/docker/faults.ts';
-import { project } from './project.ts';
+import { project } from '../../support/hosts/command-line.ts';
 
 const FROM = 'FROM node:22\nWORKDIR /srv\n';
 const COPY = 'COPY vendor/lockproof-*.tgz vendor/';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { LINTER, project } from './project.ts';
+import { LINTER, project } from '../../support/hosts/command-line.ts';
 
 function explain(script: string, code: string, line: number) {
   const place = `${join(project(LINTER, { 'dock.js': code }), 'dock.js')}:${line}`;

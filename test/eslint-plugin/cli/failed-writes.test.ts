@@ -12,8 +12,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { replaceFiles } from '../../../eslint-plugin/src/cli/shared/replace-files.ts';
 import { IS_DEEP } from '../../support/depth.ts';
-import { check, lockproof } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, LINTER, lockproof, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 /** A limit of 2 kB per file stands in for a full disk. A fixed source stays below it, and a baseline or a report does not. */
 const SMALL_DISK = 'ulimit -f 4; exec "$@"';
@@ -153,30 +153,27 @@ export default [{}];`;
   expect(readFileSync(join(cwd, 'job0.js'), 'utf8')).toBe(WRONG);
 });
 
-test.runIf(IS_DEEP)(
-  'a heap that fills up during a plan over 300 callers gets that error too',
-  async () => {
-    const helper = `import { Redis } from 'ioredis';
+test.runIf(IS_DEEP)('a heap that fills up during a plan over 300 callers gets that error too', async () => {
+  const helper = `import { Redis } from 'ioredis';
 const redis = new Redis();
 export const lock = async (key) => (await redis.set(key, '1', 'EX', 30, 'NX')) === 'OK';
 export async function unlock(key) { await redis.del(key); }`;
-    const callers = Array.from(
-      { length: 300 },
-      (_, index) =>
-        [
-          `crane${index}.js`,
-          `import { lock, unlock } from './locks.js';
+  const callers = Array.from(
+    { length: 300 },
+    (_, index) =>
+      [
+        `crane${index}.js`,
+        `import { lock, unlock } from './locks.js';
 export async function lift${index}(id, crane) {
   const key = \`crane${index}:lock:\${id}\`;
   if (!(await lock(key))) return;
   try { await crane.lift(id); } finally { await unlock(key); }
 }`,
-        ] as const,
-    );
-    const cwd = project([], { 'locks.js': helper, ...Object.fromEntries(callers) });
-    const env = { NODE_OPTIONS: '--max-old-space-size=96' };
-    const { code, stderr } = await lockproof(['check', '--no-cache', '--threads', '1'], { cwd, env });
-    expect(stderr).toContain("the analysis needs more than Node's heap of 96 MB");
-    expect(code).toBe(2);
-  },
-);
+      ] as const,
+  );
+  const cwd = project([], { 'locks.js': helper, ...Object.fromEntries(callers) });
+  const env = { NODE_OPTIONS: '--max-old-space-size=96' };
+  const { code, stderr } = await lockproof(['check', '--no-cache', '--threads', '1'], { cwd, env });
+  expect(stderr).toContain("the analysis needs more than Node's heap of 96 MB");
+  expect(code).toBe(2);
+});

@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import type { Linter } from 'eslint';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
-import { lint } from '../lint.ts';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project } from './project.ts';
+import { lint } from '../../support/hosts/eslint.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
 
 const FORMER = 'lockproof/no-blind-release';
 const PRESENT = 'lockproof/no-release-without-acquire';

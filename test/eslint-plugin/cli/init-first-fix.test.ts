@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { checkJson, lockproofHere } from './lockproof.ts';
-import { project, WRONG } from './project.ts';
+import { checkJson, lockproofHere, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 /** Its TTL is missing, and no fix chooses one. */
 const BY_HAND = `import { randomUUID } from 'node:crypto';

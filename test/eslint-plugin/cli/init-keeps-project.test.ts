@@ -6,8 +6,8 @@ import { newConfig } from '../../../eslint-plugin/src/cli/init/flat.ts';
 import { planJobs } from '../../../eslint-plugin/src/cli/init/jobs.ts';
 import { findInstallObstacle } from '../../../eslint-plugin/src/cli/install/manager.ts';
 import { replaceFile } from '../../../eslint-plugin/src/cli/shared/replace-files.ts';
-import { lockproofHere } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { LINTER, lockproofHere, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const init = (cwd: string, ...flags: string[]) => lockproofHere(['init', '--yes', ...flags], { cwd });
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');

@@ -7,8 +7,7 @@ import { apply, listChangedLines } from '../../../eslint-plugin/src/cli/init/edi
 import { addToEslintrc } from '../../../eslint-plugin/src/cli/init/eslintrc.ts';
 import { addToFlat } from '../../../eslint-plugin/src/cli/init/flat.ts';
 import { exported, type Node } from '../../../eslint-plugin/src/cli/init/syntax.ts';
-import { lockproof, lockproofHere } from './lockproof.ts';
-import { project } from './project.ts';
+import { lockproof, lockproofHere, project } from '../../support/hosts/command-line.ts';
 
 const PACKAGES = ['eslint', 'eslint-plugin-lockproof', '@typescript-eslint/parser', 'typescript'];
 

@@ -2,7 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { INIT, root, run } from '../../full/support.ts';
+import { INIT, run } from '../../full/support.ts';
+import { root } from '../../support/project.ts';
 import { createService, expectRepairInProduction, npx } from './installed-service.ts';
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { startRedisServer } from 'lockproof/testing';
 import { expect, onTestFinished } from 'vitest';
 import { run } from '../../full/support.ts';
-import { project, WRONG } from './project.ts';
+import { project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const SERVICE = `import { Redis } from 'ioredis';
 

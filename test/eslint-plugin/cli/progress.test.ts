@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { Progress, type Session } from '../../../eslint-plugin/src/cli/check/progress.ts';
-import { setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 test('the status of a long step counts its seconds', async () => {
   const terminal = { isInteractive: true, progress: vi.fn() };

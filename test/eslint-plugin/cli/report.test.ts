@@ -1,7 +1,7 @@
 /** `lockproof report` prints what a maintainer needs, and nothing that tells whose code it is. */
 import { expect, test } from 'vitest';
-import { lockproofHere } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { LINTER, lockproofHere, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const SHOP = `// For ACME only
 import { Redis } from 'ioredis';

@@ -2,8 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { checkJson } from './lockproof.ts';
-import { LINTER, project } from './project.ts';
+import { checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
 
 const CLIENT = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 const widened = (header = ''): string => `${header}

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { check, lockproof } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, LINTER, lockproof, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const FILES = { 'a.js': WRONG, 'b.js': WRONG };
 const CODES = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, utimesSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lockproof } from './lockproof.ts';
-import { project, WRONG } from './project.ts';
+import { lockproof, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 const MODULE = "import { writeFileSync } from 'node:fs';\nwriteFileSync('ran', 'lockproof');\n";
 const PLUGIN = JSON.stringify({

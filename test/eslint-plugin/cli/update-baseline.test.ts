@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { FILE, record } from './baseline-project.ts';
 import { CALLERS, IMPORT, PLAIN, section } from './helper-project.ts';
-import { check, checkJson } from './lockproof.ts';
-import { LINTER, project, WRONG } from './project.ts';
+import { check, checkJson, LINTER, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from './samples.ts';
 
 test.each([[[]], [['--baseline', FILE]]])(
   'with %j, it writes what a first recording would',

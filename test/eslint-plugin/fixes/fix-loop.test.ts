@@ -1,7 +1,7 @@
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
 import { projectForTest } from '../../support/project.ts';
-import { setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 import { manifest } from './fix-project.ts';
 
 const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";

@@ -10,9 +10,7 @@ import {
   type Project,
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
-import { buildProject } from '../../support/project.ts';
-
-export type Files = Readonly<Record<string, string>>;
+import { buildProject, type Files } from '../../support/project.ts';
 
 export interface FixOptions {
   /** `unsafe` includes safe fixes. `alternative` also prefers another way to write the lock, such as `withLock`. */

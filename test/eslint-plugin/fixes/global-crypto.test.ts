@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { fixProject, manifest, type Files } from './fix-project.ts';
+import type { Files } from '../../support/project.ts';
+import { fixProject, manifest } from './fix-project.ts';
 
 const LOCK = `import { Redis } from 'ioredis';
 const redis = new Redis();

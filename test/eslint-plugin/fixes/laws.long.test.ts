@@ -9,9 +9,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SEED } from '../../../scripts/quality/draw.ts';
 import { IS_DEEP } from '../../support/depth.ts';
+import type { Files } from '../../support/project.ts';
 import { isInShare } from '../../support/share.ts';
-import { setUp } from '../project/support.ts';
-import { isScript, manifest, type Files } from './fix-project.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { isScript, manifest } from './fix-project.ts';
 import { traits, writeProject } from './generator/programs.ts';
 import { readCase } from './golden/case-file.ts';
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from '../project/samples.ts';
 
 const SCRIPT = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { createProject } from '../../../eslint-plugin/src/api/index.ts';
 import { chargePlan, withPlanBudget } from '../../../eslint-plugin/src/fixes/draft/budget.ts';
-import { setUp, WRONG } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { WRONG } from '../project/samples.ts';
 
 async function planAfter(spentSteps: number) {
   const { root, at } = setUp({ 'dock.js': WRONG });

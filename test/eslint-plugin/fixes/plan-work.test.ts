@@ -4,7 +4,8 @@ import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { expect, test } from 'vitest';
 import { recordWork } from '../../support/work.ts';
-import { CLIENT, setUp, WRONG } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT, WRONG } from '../project/samples.ts';
 
 const HELPER = `${CLIENT}
   export const lock = async (key, token) => (await redis.set(key, token, 'EX', 9, 'NX')) === 'OK';

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { projectForTest, writeFiles } from '../../support/project.ts';
+import { projectForTest, writeFiles, type Files } from '../../support/project.ts';
 import { V8_FLAGS } from '../../support/v8-flags.ts';
-import { fixProject, type Files } from './fix-project.ts';
+import { fixProject } from './fix-project.ts';
 import { readCase } from './golden/case-file.ts';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes/tests');

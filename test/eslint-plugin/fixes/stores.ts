@@ -1,6 +1,7 @@
 /** Writes small projects in which a racing lock and a cache share one general store. A store combines one trait of each kind. */
 import { draw } from '../../../scripts/quality/draw.ts';
-import { manifest, type Files } from './fix-project.ts';
+import type { Files } from '../../support/project.ts';
+import { manifest } from './fix-project.ts';
 
 const TRAITS = {
   name: ['del', 'delete', 'discard', 'wipeEntry'],

@@ -9,11 +9,11 @@ import { ESLint, type Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, test, vi } from 'vitest';
-import { ESLINT } from '../cli/lockproof.ts';
-import { LINTER, project } from '../cli/project.ts';
+import { ESLINT, LINTER, project } from '../../support/hosts/command-line.ts';
+import type { Files } from '../../support/project.ts';
 import { isInShare } from '../../support/share.ts';
-import { setUp } from '../project/support.ts';
-import { fixProject, isScript, manifest, type Files } from './fix-project.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { fixProject, isScript, manifest } from './fix-project.ts';
 import { readCase } from './golden/case-file.ts';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes');

@@ -1,7 +1,6 @@
 /** The many ways in which Go says the same. Right locks have wrong twins, so that silence is not blindness. */
 import { describe, expect, test } from 'vitest';
-import { lintGo } from './lint-go.ts';
-import type { Options } from './lint-package.ts';
+import { lintGo, type Options } from './lint.ts';
 
 const SET_NX = 'rdb.SetNX(ctx, key, token, ttl)';
 const DO_SET = 'conn.Do("SET", key, token, "NX", "PX", 8000)';

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readMarkdown } from '../../support/markdown.ts';
-import { root } from '../lint.ts';
-import { found, lintGo, lintGoWithContexts } from './lint-go.ts';
+import { root } from '../../support/project.ts';
+import { foundInGo, lintGo, lintGoWithContexts } from './lint.ts';
 
 const COMPARES =
   'if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) end return 0';
@@ -29,7 +29,7 @@ func deduct(ctx context.Context, rdb *redis.Client, id string) error {
 }`;
 
 test('a fixed value, and GET, compare, DEL in a deferred function', () => {
-  expect(found(ARTICLE)).toEqual(['rdb.SetNX: require-unique-token', 'rdb.Del: no-get-then-del']);
+  expect(foundInGo(ARTICLE)).toEqual(['rdb.SetNX: require-unique-token', 'rdb.Del: no-get-then-del']);
 });
 
 test('messages name the code and its lines, in both languages, and say what now', () => {
@@ -52,7 +52,7 @@ func lock(ctx context.Context, rdb *redis.Client) bool {
 	// eslint-disable-next-line lockproof/require-unique-token -- one process takes it
 	return rdb.SetNX(ctx, "order:lock", "1", time.Minute).Val()
 }`;
-  expect(found(body)).toEqual(['rdb.Del: no-blind-release']);
+  expect(foundInGo(body)).toEqual(['rdb.Del: no-blind-release']);
 });
 
 const lockedBy = (acquire: string, release = 'rdb.Del(ctx, key)'): string => `
@@ -103,12 +103,12 @@ describe('an answer', () => {
     ],
     ['kept first', 'cmd := rdb.SetNX(ctx, key, token, ttl)\n\tif !cmd.Val() {\n\t\treturn ErrBusy\n\t}'],
   ])('%s', (_name, acquire) => {
-    expect(found(lockedBy(acquire))).toEqual(['rdb.Del: no-blind-release']);
+    expect(foundInGo(lockedBy(acquire))).toEqual(['rdb.Del: no-blind-release']);
   });
 
   test('Err() of SetNX is nil although the lock is taken', () => {
     const acquire = 'if err := rdb.SetNX(ctx, key, token, ttl).Err(); err != nil {\n\t\treturn err\n\t}';
-    expect(found(lockedBy(acquire))).toContain('rdb.SetNX: no-unchecked-acquire');
+    expect(foundInGo(lockedBy(acquire))).toContain('rdb.SetNX: no-unchecked-acquire');
   });
 });
 
@@ -121,11 +121,11 @@ test('a script that compares is right; its answer 0 has to be heard', () => {
 			lost.Add(key)
 		}
 	}()`;
-  expect(found(script + lockedBy(TAKEN, heard))).toEqual([]);
-  expect(found(script + lockedBy(TAKEN, 'release.Run(ctx, rdb, []string{key}, token)'))).toEqual([
+  expect(foundInGo(script + lockedBy(TAKEN, heard))).toEqual([]);
+  expect(foundInGo(script + lockedBy(TAKEN, 'release.Run(ctx, rdb, []string{key}, token)'))).toEqual([
     'release.Run: no-unchecked-release',
   ]);
-  expect(found(lockedBy(TAKEN, `rdb.Eval(ctx, \`${COMPARES}\`, []string{key}, token)`))).toEqual([
+  expect(foundInGo(lockedBy(TAKEN, `rdb.Eval(ctx, \`${COMPARES}\`, []string{key}, token)`))).toEqual([
     'rdb.Eval: no-unchecked-release',
   ]);
 });
@@ -163,7 +163,7 @@ func lockOrder(ctx context.Context, rdb *redis.Client, key string) (func(), erro
 	}`,
     ],
   ])('%s', (_name, body) => {
-    expect(found(taking(body), { preset: 'strict' })).toEqual(['rdb.Del: require-release']);
+    expect(foundInGo(taking(body), { preset: 'strict' })).toEqual(['rdb.Del: require-release']);
   });
 
   test.each([
@@ -176,7 +176,7 @@ func lockOrder(ctx context.Context, rdb *redis.Client, key string) (func(), erro
       `${timeout}\n\tdefer cancel()\n\t${take}\n\treturn func() { rdb.Del(context.Background(), key) }, nil`,
     ],
   ])('%s', (_name, body) => {
-    expect(found(taking(body), { preset: 'strict' })).toEqual(['rdb.Del: no-blind-release']);
+    expect(foundInGo(taking(body), { preset: 'strict' })).toEqual(['rdb.Del: no-blind-release']);
   });
 });
 
@@ -189,14 +189,14 @@ func run(conn redis.Conn, id string) error {
 	return charge(id)
 }`;
   expect(
-    found(
+    foundInGo(
       body(
         'if _, err := redis.String(conn.Do("SET", key, "1", "NX", "EX", 10)); err != nil {\n\t\treturn err\n\t}',
       ),
     ),
   ).toEqual(['conn.Do: require-unique-token', 'conn.Do: no-blind-release']);
   expect(
-    found(
+    foundInGo(
       body(
         'if n, _ := redis.Int(conn.Do("SETNX", key, newToken())); n != 1 {\n\t\treturn ErrBusy\n\t}\n\tconn.Do("EXPIRE", key, 10)',
       ),
@@ -215,7 +215,7 @@ func run(ctx context.Context, client rueidis.Client, id string) error {
 	defer client.Do(ctx, client.B().Del().Key(key).Build())
 	return charge(ctx, id)
 }`;
-  expect(found(body)).toEqual(['client.Do: require-unique-token', 'client.Do: no-blind-release']);
+  expect(foundInGo(body)).toEqual(['client.Do: require-unique-token', 'client.Do: no-blind-release']);
 });
 
 const LOCKER = (release: string) => `
@@ -242,14 +242,14 @@ func (l *Locker) Unlock(ctx context.Context) error {
 test('a lock in fields: its token comes from the function or the method that makes it', () => {
   const script = `\nconst unlockScript = \`${COMPARES}\``;
   const weak = ['l.rdb.SetNX: require-unique-token', 'l.rdb.Eval: no-unchecked-release'];
-  expect(found(LOCKER(UNLOCK) + script)).toEqual(weak);
+  expect(foundInGo(LOCKER(UNLOCK) + script)).toEqual(weak);
   const byMethod = `type Pool struct { rdb redis.UniversalClient }
 ${LOCKER(UNLOCK)
   .replace('func NewLocker(rdb redis.UniversalClient, ', 'func (p *Pool) NewLocker(')
   .replace('{rdb: rdb', '{rdb: p.rdb')}${script}`;
-  expect(found(byMethod)).toEqual(weak);
+  expect(foundInGo(byMethod)).toEqual(weak);
   const strong = byMethod.replace(/strconv.*10\)/, 'uuid.NewString()');
-  expect(found(strong)).toEqual(['l.rdb.Eval: no-unchecked-release']);
+  expect(foundInGo(strong)).toEqual(['l.rdb.Eval: no-unchecked-release']);
 });
 
 test('the methods of a type, and constants, may stand in other files of the package', () => {
@@ -262,8 +262,8 @@ func (l *Locker) Run(ctx context.Context, work func() error) error {
 	return work()
 }`;
   const beside = { 'unlock.go': `${UNLOCK}\nconst unlockScript = \`${COMPARES}\`` };
-  expect(found(LOCKER(run), { beside })).toContain('l.rdb.SetNX: require-unique-token');
-  expect(found(LOCKER(run))).toEqual([]);
+  expect(foundInGo(LOCKER(run), { beside })).toContain('l.rdb.SetNX: require-unique-token');
+  expect(foundInGo(LOCKER(run))).toEqual([]);
 });
 
 describe('other packages of the module', () => {
@@ -307,17 +307,17 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 
   test('their functions are followed: nobody hears who has the lock', () => {
     const body = 'lock.TryLock(ctx, o.rdb, key)\n\tdefer lock.Unlock(ctx, o.rdb, key)';
-    expect(found(paying(body), { beside })).toEqual(['lock.TryLock: no-unchecked-acquire']);
+    expect(foundInGo(paying(body), { beside })).toEqual(['lock.TryLock: no-unchecked-acquire']);
   });
 
   test('so are the methods of their types: a refused request gives back the lock of another one', () => {
     const taking = 'if !o.locker.Acquire(ctx, key) {\n\t\treturn ErrBusy\n\t}';
     const releasing = 'defer o.locker.Release(ctx, key)';
-    expect(found(paying(`${releasing}\n\t${taking}`), { beside })).toEqual([
+    expect(foundInGo(paying(`${releasing}\n\t${taking}`), { beside })).toEqual([
       'o.locker.Release: no-release-without-acquire',
     ]);
     // That the release asks nobody is told where it stands.
-    expect(found(paying(`${taking}\n\t${releasing}`), { beside })).toEqual([]);
+    expect(foundInGo(paying(`${taking}\n\t${releasing}`), { beside })).toEqual([]);
   });
 
   test('a module beside it is found by `replace`', () => {
@@ -329,7 +329,7 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
       ...Object.fromEntries(moved),
       'go.mod': 'module example.com/orders\n\nreplace example.com/shop => ./common\n',
     };
-    expect(found(paying(body), { beside: apart })).toEqual(['lock.TryLock: no-unchecked-acquire']);
+    expect(foundInGo(paying(body), { beside: apart })).toEqual(['lock.TryLock: no-unchecked-acquire']);
   });
 
   test('a variable may be called as a package is', () => {
@@ -338,7 +338,7 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 		return err
 	}
 	defer lock.Unlock(ctx)`;
-    expect(found(paying(body), { beside })).toEqual([]);
+    expect(foundInGo(paying(body), { beside })).toEqual([]);
   });
 });
 
@@ -351,7 +351,7 @@ func hold(ctx context.Context, rdb *redis.Client, id string) (func(), error) {
 	}
 	return func() { rdb.Unlink(ctx, key) }, nil
 }`;
-  expect(found(body)).toEqual(['rdb.Unlink: no-blind-release']);
+  expect(foundInGo(body)).toEqual(['rdb.Unlink: no-blind-release']);
 });
 
 test('the function that is returned may be called `cleanup`', () => {
@@ -364,7 +364,7 @@ func hold(ctx context.Context, rdb *redis.Client, id string) (cleanup func(), er
 	cleanup = func() { rdb.Del(ctx, key) }
 	return cleanup, nil
 }`;
-  expect(found(body)).toEqual(['rdb.Del: no-blind-release']);
+  expect(foundInGo(body)).toEqual(['rdb.Del: no-blind-release']);
 });
 
 test('a lock may hold a mutex of the process, and a script may be made where it runs', () => {
@@ -389,7 +389,7 @@ func (l *Lock) Release(ctx context.Context) error {
 	defer l.Unlock()
 	return redis.NewScript(\`${COMPARES}\`).Run(ctx, l.rdb, []string{l.key}, l.token).Err()
 }`;
-  expect(found(body)).toEqual(['redis.NewScript: no-unchecked-release']);
+  expect(foundInGo(body)).toEqual(['redis.NewScript: no-unchecked-release']);
 });
 
 test('a type may have the client in it', () => {
@@ -399,13 +399,13 @@ type Cache struct{ *redis.Client }
 func (c *Cache) Lock(ctx context.Context, key string) bool { return c.SetNX(ctx, key, 1, time.Minute).Val() }
 
 func (c *Cache) Unlock(ctx context.Context, key string) error { return c.Del(ctx, key).Err() }`;
-  expect(found(body)).toEqual(['c.SetNX: require-unique-token', 'c.Del: no-blind-release']);
+  expect(foundInGo(body)).toEqual(['c.SetNX: require-unique-token', 'c.Del: no-blind-release']);
 });
 
 test('a function of the house may be told which client to use', () => {
   const acquire =
     'if ok, err := cache.SetNX(ctx, rdb, key, token, ttl); err != nil || !ok {\n\t\treturn ErrBusy\n\t}';
-  expect(found(lockedBy(acquire, 'cache.Del(ctx, rdb, key)'))).toEqual(['cache.Del: no-blind-release']);
+  expect(foundInGo(lockedBy(acquire, 'cache.Del(ctx, rdb, key)'))).toEqual(['cache.Del: no-blind-release']);
 });
 
 test('a goroutine that extends the lock asks nobody whose it is', () => {
@@ -424,7 +424,7 @@ test('a goroutine that extends the lock asks nobody whose it is', () => {
 	}()
 	defer close(done)`;
   const compares = `rdb.Eval(ctx, \`${COMPARES}\`, []string{key}, token).Err()`;
-  expect(found(lockedBy(beat, compares))).toContain('rdb.Expire: no-blind-renew');
+  expect(foundInGo(lockedBy(beat, compares))).toContain('rdb.Expire: no-blind-renew');
 });
 
 describe('lock libraries', () => {
@@ -442,11 +442,15 @@ func (s *Store) run(ctx context.Context, id string) error {
     'defer func() {\n\t\tif ok, err := mutex.Unlock(); !ok || err != nil {\n\t\t\tlost.Add(id)\n\t\t}\n\t}()';
 
   test('redsync: each answer says whether the lock is had', () => {
-    expect(found(withMutex(taken, heard))).toEqual([]);
-    expect(found(withMutex('mutex.Lock()', heard))).toEqual(['mutex.Lock: no-unchecked-acquire']);
-    expect(found(withMutex(taken, 'defer mutex.Unlock()'))).toEqual(['mutex.Unlock: no-unchecked-release']);
+    expect(foundInGo(withMutex(taken, heard))).toEqual([]);
+    expect(foundInGo(withMutex('mutex.Lock()', heard))).toEqual(['mutex.Lock: no-unchecked-acquire']);
+    expect(foundInGo(withMutex(taken, 'defer mutex.Unlock()'))).toEqual([
+      'mutex.Unlock: no-unchecked-release',
+    ]);
     const beat = 'go func() {\n\t\tfor range time.Tick(time.Second) {\n\t\t\tmutex.Extend()\n\t\t}\n\t}()';
-    expect(found(withMutex(taken, `${beat}\n\t${heard}`))).toEqual(['mutex.Extend: no-ignored-lease-loss']);
+    expect(foundInGo(withMutex(taken, `${beat}\n\t${heard}`))).toEqual([
+      'mutex.Extend: no-ignored-lease-loss',
+    ]);
   });
 
   test('redsync: a mutex that another package makes', () => {
@@ -454,8 +458,8 @@ func (s *Store) run(ctx context.Context, id string) error {
       withMutex(take, heard)
         .replace('github.com/go-redsync/redsync/v4', 'example.com/shop/base')
         .replace(', redsync.WithExpiry(10*time.Second)', '');
-    expect(found(fromElsewhere(taken))).toEqual([]);
-    expect(found(fromElsewhere('mutex.LockContext(ctx)'))).toEqual([
+    expect(foundInGo(fromElsewhere(taken))).toEqual([]);
+    expect(foundInGo(fromElsewhere('mutex.LockContext(ctx)'))).toEqual([
       'mutex.LockContext: no-unchecked-acquire',
     ]);
   });
@@ -469,7 +473,7 @@ func (c *Cache) Add() {
 	defer c.mu.Unlock()
 	c.count++
 }`;
-    expect(found(withMutex(taken, heard) + cache)).toEqual([]);
+    expect(foundInGo(withMutex(taken, heard) + cache)).toEqual([]);
   });
 
   test('redislock: a lock that was not obtained is nil', () => {
@@ -484,8 +488,8 @@ func run(ctx context.Context, locker *redislock.Client, id string) error {
 	defer lock.Release(ctx)
 	return charge(ctx, id)
 }`;
-    expect(found(body('return ErrBusy'))).toEqual([]);
-    expect(found(body('log.Println("busy")'))).toEqual(['locker.Obtain: no-unchecked-acquire']);
+    expect(foundInGo(body('return ErrBusy'))).toEqual([]);
+    expect(foundInGo(body('log.Println("busy")'))).toEqual(['locker.Obtain: no-unchecked-acquire']);
   });
 });
 
@@ -513,11 +517,11 @@ describe('WATCH: a release that another request comes between does nothing', () 
 			}`,
     ],
   ])('%s', (_name, release) => {
-    expect(found(lockedBy(TAKEN, watching(release)))).toEqual([]);
+    expect(foundInGo(lockedBy(TAKEN, watching(release)))).toEqual([]);
   });
 
   test('but not where the DEL is sent at once, or nothing is watched', () => {
-    expect(found(lockedBy(TAKEN, watching(`if ${isMine} {\ntx.Del(ctx, key)\n}`)))).toEqual([
+    expect(foundInGo(lockedBy(TAKEN, watching(`if ${isMine} {\ntx.Del(ctx, key)\n}`)))).toEqual([
       'tx.Del: no-get-then-del',
     ]);
     const unwatched = `func() error {
@@ -526,7 +530,7 @@ describe('WATCH: a release that another request comes between does nothing', () 
 			}
 			return nil
 		}()`;
-    expect(found(lockedBy(TAKEN, unwatched))).toEqual(['pipe.Del: no-get-then-del']);
+    expect(foundInGo(lockedBy(TAKEN, unwatched))).toEqual(['pipe.Del: no-get-then-del']);
   });
 });
 
@@ -547,7 +551,7 @@ func (s *Store) Seen(ctx context.Context, id string) bool {
 
 func (s *Store) Forget(ctx context.Context, id string) error { return s.rdb.Del(ctx, "user:"+id).Err() }
 `;
-  expect(found(body)).toEqual([]);
+  expect(foundInGo(body)).toEqual([]);
 });
 
 test('errors are values: work that fails gives the lock back all the same', () => {
@@ -563,8 +567,8 @@ func run(ctx context.Context, rdb *redis.Client, id string) error {
 	return nil
 }`;
   const strict = { preset: 'strict' } as const;
-  expect(found(body('failed := charge(ctx, id)\n\tlog.Println(failed)'), strict)).toEqual([]);
-  expect(found(body('if err := charge(ctx, id); err != nil {\n\t\treturn err\n\t}'), strict)).toEqual([
+  expect(foundInGo(body('failed := charge(ctx, id)\n\tlog.Println(failed)'), strict)).toEqual([]);
+  expect(foundInGo(body('if err := charge(ctx, id); err != nil {\n\t\treturn err\n\t}'), strict)).toEqual([
     'return err\n: require-release'.replace('\n', ''),
   ]);
 });
@@ -575,7 +579,10 @@ describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => 
     (fences.find(({ info }) => info === `go ${purpose}`)?.code ?? '').replace('package order\n', '');
 
   test('what it calls wrong is reported, and what it calls right is not', () => {
-    expect(found(shown('wrong'))).toEqual(['rdb.SetNX: require-unique-token', 'rdb.Del: no-get-then-del']);
+    expect(foundInGo(shown('wrong'))).toEqual([
+      'rdb.SetNX: require-unique-token',
+      'rdb.Del: no-get-then-del',
+    ]);
     expect(shown('right')).toContain('unlock.Run');
     expect(lintGoWithContexts(shown('right'), { preset: 'strict' })).toEqual([]);
   });

@@ -4,10 +4,8 @@ import { join } from 'node:path';
 import type { Linter } from 'eslint';
 import { expect, test } from 'vitest';
 import { readMarkdown } from '../../support/markdown.ts';
-import { root } from '../lint.ts';
-import { lintGo } from './lint-go.ts';
-import { lintJava } from './lint-java.ts';
-import { lintPython } from './lint-python.ts';
+import { root } from '../../support/project.ts';
+import { lintGo, lintJava, lintPython } from './lint.ts';
 
 /** @param head what the linter adds above the text */
 function fixGuide(language: string, lint: (text: string) => Linter.LintMessage[], head = ''): string {

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readMarkdown } from '../../support/markdown.ts';
-import { root } from '../lint.ts';
-import { found, lintJava } from './lint-java.ts';
+import { root } from '../../support/project.ts';
+import { foundInJava, lintJava } from './lint.ts';
 
 const COMPARES =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
@@ -40,7 +40,10 @@ const TAKEN =
 
 test('a fixed value, and a release that deletes whatever is there', () => {
   const fixed = lockedBy(TAKEN.replace('token', '"1"'));
-  expect(found(fixed)).toEqual(['redis.setIfAbsent: require-unique-token', 'redis.delete: no-blind-release']);
+  expect(foundInJava(fixed)).toEqual([
+    'redis.setIfAbsent: require-unique-token',
+    'redis.delete: no-blind-release',
+  ]);
   const [, late] = lintJava(fixed);
   expect(late?.message).toMatch(/^This deletes `lock:order:\*` without checking who owns it/);
 });
@@ -88,28 +91,28 @@ describe('an answer', () => {
     ],
     ['within a lock of the process', `synchronized (this) { ${TAKEN} }`],
   ])('%s', (_name, acquire) => {
-    expect(found(lockedBy(acquire))).toEqual(['redis.delete: no-blind-release']);
+    expect(foundInJava(lockedBy(acquire))).toEqual(['redis.delete: no-blind-release']);
   });
 
   test.each(['Objects.requireNonNull(ok);', 'Assert.notNull(ok, "busy");'])('%s lets false pass', (check) => {
-    expect(found(lockedBy(ask + check))).toContain('redis.setIfAbsent: no-unchecked-acquire');
+    expect(foundInJava(lockedBy(ask + check))).toContain('redis.setIfAbsent: no-unchecked-acquire');
   });
 
   test('that nobody looks at', () => {
-    expect(found(lockedBy(ask))).toContain('redis.setIfAbsent: no-unchecked-acquire');
+    expect(foundInJava(lockedBy(ask))).toContain('redis.setIfAbsent: no-unchecked-acquire');
   });
 });
 
 describe('a release', () => {
   test('GET, equals, and then delete', () => {
     const release = 'if (token.equals(redis.opsForValue().get(key))) redis.delete(key);';
-    expect(found(lockedBy(TAKEN, release))).toEqual(['redis.delete: no-get-then-del']);
+    expect(foundInJava(lockedBy(TAKEN, release))).toEqual(['redis.delete: no-get-then-del']);
   });
 
   test('a script that compares is right; its answer 0 has to be heard', () => {
     const run = `redis.execute(new DefaultRedisScript<>("${COMPARES}", Long.class), List.of(key), token)`;
-    expect(found(lockedBy(TAKEN, `${run};`))).toEqual(['redis.execute: no-unchecked-release']);
-    expect(found(lockedBy(TAKEN, `if (${run} == 0) log.warn("lost {}", key);`))).toEqual([]);
+    expect(foundInJava(lockedBy(TAKEN, `${run};`))).toEqual(['redis.execute: no-unchecked-release']);
+    expect(foundInJava(lockedBy(TAKEN, `if (${run} == 0) log.warn("lost {}", key);`))).toEqual([]);
   });
 
   test('a script that a static block fills', () => {
@@ -126,7 +129,7 @@ describe('a release', () => {
   public void unlock(String key, String token) {
     redis.execute(UNLOCK, Collections.singletonList(key), token);
   }`);
-    expect(found(text)).toEqual(['redis.execute: no-unchecked-release']);
+    expect(foundInJava(text)).toEqual(['redis.execute: no-unchecked-release']);
   });
 });
 
@@ -150,7 +153,7 @@ describe('Jedis', () => {
     ['SetParams of its own', 'new SetParams().nx().ex(8)'],
   ])('%s', (_name, options) => {
     const take = `if (!"OK".equals(jedis.set(key, "1", ${options}))) return;`;
-    expect(found(body(take, 'jedis.del(key);'))).toEqual([
+    expect(foundInJava(body(take, 'jedis.del(key);'))).toEqual([
       'jedis.set: require-unique-token',
       'jedis.del: no-blind-release',
     ]);
@@ -161,9 +164,9 @@ describe('Jedis', () => {
       if (!"OK".equals(jedis.set(key, token, "NX", "PX", 8000))) return;`;
     const isMine = 'if (token.equals(jedis.get(key)))';
     const release = `${isMine} { Transaction t = jedis.multi(); t.del(key); t.exec(); }`;
-    expect(found(body(take, `jedis.watch(key);\n${release}`))).toEqual([]);
-    expect(found(body(take, release))).toEqual(['t.del: no-get-then-del']);
-    expect(found(body(take, `jedis.watch(key);\n${isMine} jedis.del(key);`))).toEqual([
+    expect(foundInJava(body(take, `jedis.watch(key);\n${release}`))).toEqual([]);
+    expect(foundInJava(body(take, release))).toEqual(['t.del: no-get-then-del']);
+    expect(foundInJava(body(take, `jedis.watch(key);\n${isMine} jedis.del(key);`))).toEqual([
       'jedis.del: no-get-then-del',
     ]);
   });
@@ -171,7 +174,7 @@ describe('Jedis', () => {
   test('a second command for the time to live', () => {
     const take =
       'if (jedis.setnx(key, UUID.randomUUID().toString()) != 1) return;\n      jedis.expire(key, 8);';
-    expect(found(body(take, 'jedis.del(key);'))).toEqual([
+    expect(foundInJava(body(take, 'jedis.del(key);'))).toEqual([
       'jedis.setnx: require-expiry',
       'jedis.del: no-blind-release',
     ]);
@@ -192,11 +195,11 @@ const HELPER = (value: string): string => `
   }`;
 
 test('a thread has a number that those of other processes have, too; with a UUID of the process it is right', () => {
-  expect(found(service(HELPER('Thread.currentThread().getId() + ""')))).toEqual([
+  expect(foundInJava(service(HELPER('Thread.currentThread().getId() + ""')))).toEqual([
     'redis.setIfAbsent: require-unique-token',
   ]);
   const both = `private static final String ID = UUID.randomUUID().toString();${HELPER('ID + Thread.currentThread().getId()')}`;
-  expect(found(service(both))).toEqual([]);
+  expect(foundInJava(service(both))).toEqual([]);
 });
 
 test('a lock helper in another package is followed', () => {
@@ -224,10 +227,10 @@ public class RedisLock {
   }`,
     'import com.shop.lock.RedisLock;',
   );
-  expect(found(text, { beside: { 'lock/RedisLock.java': helper('redis.delete(key);') } })).toContain(
+  expect(foundInJava(text, { beside: { 'lock/RedisLock.java': helper('redis.delete(key);') } })).toContain(
     'redisLock.begin: require-unique-token',
   );
-  expect(found(text)).toEqual([]);
+  expect(foundInJava(text)).toEqual([]);
 });
 
 test('a cache that is filled under a lock is no lock; nor is a mark that nobody deletes, or a map', () => {
@@ -257,7 +260,7 @@ test('a cache that is filled under a lock is no lock; nor is a mark that nobody 
     locks.remove(id);
     redis.delete("user:" + id);
   }`);
-  expect(found(text)).toEqual([]);
+  expect(foundInJava(text)).toEqual([]);
 });
 
 describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => {
@@ -266,14 +269,14 @@ describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => 
     fences.find(({ info }) => info === `java ${purpose}`)?.code ?? '';
 
   test('what it calls wrong is reported, and what it calls right is not', () => {
-    expect(found(shown('wrong'))).toEqual([
+    expect(foundInJava(shown('wrong'))).toEqual([
       'redis.setIfAbsent: require-unique-token',
       'redis.delete: no-get-then-del',
     ]);
     expect(shown('right')).toContain('redis.execute');
-    expect(found(shown('right'), { preset: 'strict' })).toEqual([]);
+    expect(foundInJava(shown('right'), { preset: 'strict' })).toEqual([]);
     expect(shown('redisson')).toContain('lock.unlock');
-    expect(found(shown('redisson'), { preset: 'strict' })).toEqual([]);
+    expect(foundInJava(shown('redisson'), { preset: 'strict' })).toEqual([]);
   });
 });
 
@@ -288,7 +291,7 @@ describe('Redisson', () => {
     RLock lock = redisson.getFairLock(userId.toString());
     lock.lock();
   }`);
-    expect(found(text)).toEqual([]);
+    expect(foundInJava(text)).toEqual([]);
   });
 
   const within = (body: string): string =>
@@ -318,7 +321,7 @@ describe('Redisson', () => {
       `lock.lock(); try { redisson.getLock(PREFIX + id).lock(); redisson.getLock(PREFIX + id).unlock(); charge(id); } finally { lock.unlock(); }`,
     ],
   ])('right: %s', (_name, body) => {
-    expect(found(within(body))).toEqual([]);
+    expect(foundInJava(within(body))).toEqual([]);
   });
 
   test.each([
@@ -343,7 +346,7 @@ describe('Redisson', () => {
       'lock.forceUnlock: no-blind-release',
     ],
   ])('wrong: %s', (_name, body, finding) => {
-    expect(found(within(body))).toEqual([finding]);
+    expect(foundInJava(within(body))).toEqual([finding]);
   });
 
   test('a method that takes and one that gives back', () => {
@@ -351,7 +354,7 @@ describe('Redisson', () => {
   private final RedissonClient redisson;
   public boolean take(String key) { return redisson.getLock(key).tryLock(); }
   public void giveBack(String key) { redisson.getLock(key).unlock(); }`);
-    expect(found(helper)).toEqual([]);
+    expect(foundInJava(helper)).toEqual([]);
   });
 });
 
@@ -363,7 +366,7 @@ test('a class of the file that is called like a lock of Redisson', () => {
     return redis.opsForValue().setIfAbsent(key, lock.toString(), 8, TimeUnit.SECONDS);
   }
   public void unlock(String key) { redis.delete(key); }`);
-  expect(found(code)).toContain('redis.delete: no-blind-release');
+  expect(foundInJava(code)).toContain('redis.delete: no-blind-release');
 });
 
 test('what `toString` of a class of the file says is its token', () => {
@@ -379,8 +382,8 @@ test('what `toString` of a class of the file says is its token', () => {
     if (!redis.opsForValue().setIfAbsent(key, owner.toString(), 8, TimeUnit.SECONDS)) return;
     try { charge(key); } finally { redis.delete(key); }
   }`);
-  expect(found(owner('"owner:" + id'))).toEqual(['redis.delete: no-blind-release']);
-  expect(found(owner('"owner"'))).toEqual([
+  expect(foundInJava(owner('"owner:" + id'))).toEqual(['redis.delete: no-blind-release']);
+  expect(foundInJava(owner('"owner"'))).toEqual([
     'redis.setIfAbsent: require-unique-token',
     'redis.delete: no-blind-release',
   ]);
@@ -394,8 +397,8 @@ test('a method that tests others beside it may do what it likes', () => {
     ${does};
     redis.delete(key);
   }`);
-  expect(found(test('charge(key)'))).not.toEqual([]);
-  expect(found(test('assert isLocked(key)'))).toEqual([]);
+  expect(foundInJava(test('charge(key)'))).not.toEqual([]);
+  expect(foundInJava(test('assert isLocked(key)'))).toEqual([]);
 });
 
 test('whoever waits in vain for a lock that gets its TTL by a second command has not taken it', () => {
@@ -416,20 +419,20 @@ test('whoever waits in vain for a lock that gets its TTL by a second command has
   public void giveBack(String key, String token) {
     if (token.equals(redis.opsForValue().get(key))) redis.delete(key);
   }`);
-  expect(found(code)).toEqual(['jedis.setnx: require-expiry', 'redis.delete: no-get-then-del']);
+  expect(foundInJava(code)).toEqual(['jedis.setnx: require-expiry', 'redis.delete: no-get-then-del']);
 });
 
 test('random bytes are a token', () => {
   const code = lockedBy(
     'byte[] own = new byte[16]; random.nextBytes(own);\n    if (!Boolean.TRUE.equals(redis.opsForValue().setIfAbsent(key, own, 8, TimeUnit.SECONDS))) return;',
   );
-  expect(found(code)).toEqual(['redis.delete: no-blind-release']);
+  expect(foundInJava(code)).toEqual(['redis.delete: no-blind-release']);
 });
 
 const ASK = 'redis.opsForValue().setIfAbsent(key, token, 8, TimeUnit.SECONDS)';
 const BLIND = ['no-blind-release'];
-const rulesOf = (...args: Parameters<typeof found>): string[] =>
-  found(...args).map((each) => each.replace(/^.*: /, ''));
+const rulesOf = (...args: Parameters<typeof foundInJava>): string[] =>
+  foundInJava(...args).map((each) => each.replace(/^.*: /, ''));
 
 test.each([
   `Assert.isTrue(${ASK}, "busy");`,
@@ -474,14 +477,14 @@ test.each([
   'redis.watch(key); if (token.equals(redis.opsForValue().get(key))) { redis.multi(); redis.delete(key); if (redis.exec() == null) log.warn("lost"); }',
   'redis.opsForHash().delete(key, token);',
 ])('no blind release: %s', (release) => {
-  expect(found(lockedBy(TAKEN, release))).toEqual([]);
+  expect(foundInJava(lockedBy(TAKEN, release))).toEqual([]);
 });
 
 test.each([
   'ReactiveRedisTemplate later = template(); later.opsForValue().setIfAbsent(key, token, ttl).subscribe(ok -> go(ok));',
   `List<Try> tries = ids.stream().map(each -> { boolean ok = ${ASK}; return new Try(each, ok); }).toList();`,
 ])("nothing is said of an acquire that can't be followed, only of its plain DEL: %s", (take) => {
-  expect(found(lockedBy(take), { preset: 'strict' })).toEqual(['redis.delete: no-blind-release']);
+  expect(foundInJava(lockedBy(take), { preset: 'strict' })).toEqual(['redis.delete: no-blind-release']);
 });
 
 test.each([
@@ -537,7 +540,7 @@ test('a pause that nobody ends is no lock, though its constant is called one', (
     redis.opsForValue().set(lockKey, "1", 60, SECONDS);
     mail(id);
   }`);
-  expect(found(text)).toEqual([]);
+  expect(foundInJava(text)).toEqual([]);
 });
 
 describe('a refused request is stopped', () => {
@@ -550,13 +553,13 @@ describe('a refused request is stopped', () => {
     `if (!${ask}) System.exit(1);`,
     `if (!${ask}) strategy.onBusy(key);`,
   ])('%s', (take) => {
-    expect(found(lockedBy(take))).toEqual(['redis.delete: no-blind-release']);
+    expect(foundInJava(lockedBy(take))).toEqual(['redis.delete: no-blind-release']);
   });
 });
 
 test.each(['held.key()', 'held.key'])('a record keeps what it is given: %s', (key) => {
   const text = lockedBy(`${TAKEN} Held held = new Held(key, token);`, `redis.delete(${key});`);
-  expect(found(`${text}record Held(String key, String token) {}`)).toEqual([
+  expect(foundInJava(`${text}record Held(String key, String token) {}`)).toEqual([
     'redis.delete: no-blind-release',
   ]);
 });

@@ -1,8 +1,6 @@
 /** Idioms that lowering must not hide, annotations, and syntax errors. */
 import { describe, expect, test } from 'vitest';
-import { lintGo } from './lint-go.ts';
-import { lintJava } from './lint-java.ts';
-import { lintPython } from './lint-python.ts';
+import { lintGo, lintJava, lintPython } from './lint.ts';
 import { goAcquire, goJob } from './programs/go.ts';
 import { javaAcquire, javaJob } from './programs/java.ts';
 import { pythonAcquire, pythonJob } from './programs/python.ts';

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readMarkdown } from '../../support/markdown.ts';
-import { root } from '../lint.ts';
-import { found, lintPython } from './lint-python.ts';
+import { root } from '../../support/project.ts';
+import { foundInPython, lintPython } from './lint.ts';
 
 const COMPARES =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
@@ -45,13 +45,13 @@ def test_lock(key):
     ${does}
     r.delete(key)
 `;
-  expect(found(test('charge(key)'))).not.toEqual([]);
-  expect(found(test('assert is_locked(key)'))).toEqual([]);
+  expect(foundInPython(test('charge(key)'))).not.toEqual([]);
+  expect(foundInPython(test('assert is_locked(key)'))).toEqual([]);
 });
 
 test('a fixed value, and a release that deletes whatever is there', () => {
   const fixed = lockedBy(TAKEN.replace('token', '"1"'));
-  expect(found(fixed)).toEqual(['r.set: require-unique-token', 'r.delete: no-blind-release']);
+  expect(foundInPython(fixed)).toEqual(['r.set: require-unique-token', 'r.delete: no-blind-release']);
   const [, late] = lintPython(fixed);
   expect(late?.message).toMatch(/^This deletes `lock:order:\*` without checking who owns it/);
   expect(fixed.split('\n')[(late?.line ?? 0) - 1]?.slice((late?.column ?? 0) - 1)).toBe('r.delete(key)');
@@ -70,7 +70,7 @@ describe('a lock is taken', () => {
     ],
     ["in Django's cache", 'if not cache.add(key, token, 8):\n    return'],
   ])('%s', (_name, take) => {
-    expect(found(lockedBy(take))).toEqual(['r.delete: no-blind-release']);
+    expect(foundInPython(lockedBy(take))).toEqual(['r.delete: no-blind-release']);
   });
 
   const ask = 'ok = r.set(key, token, nx=True, ex=8)\n';
@@ -82,46 +82,48 @@ describe('a lock is taken', () => {
     'if str(ok) != "True": return',
     'if ok not in GRANTED: return',
   ])('and its answer is tested by `%s`', (check) => {
-    expect(found(lockedBy(ask + check))).toEqual(['r.delete: no-blind-release']);
+    expect(foundInPython(lockedBy(ask + check))).toEqual(['r.delete: no-blind-release']);
   });
 
   test('and a refusal, which is None, passes a test for False', () => {
     const check = 'if isinstance(ok, bool) and not ok: return';
-    expect(found(lockedBy(ask + check))).toContain('r.set: no-unchecked-acquire');
+    expect(foundInPython(lockedBy(ask + check))).toContain('r.set: no-unchecked-acquire');
   });
 
   test('and unknown code may raise for a refusal, which only a `finally` around it would release', () => {
     const isReleased = (code: string): boolean =>
-      found(code).includes('r.delete: no-release-without-acquire');
+      foundInPython(code).includes('r.delete: no-release-without-acquire');
     expect(isReleased(lockedBy(`${ask}ensure(ok)`))).toBe(false);
     expect(isReleased(lockedBy(ask).replace('charge(', 'ensure(ok); charge('))).toBe(true);
   });
 
   test('and nobody looks at the answer', () => {
-    expect(found(lockedBy('r.set(key, token, nx=True, ex=8)'))).toContain('r.set: no-unchecked-acquire');
+    expect(foundInPython(lockedBy('r.set(key, token, nx=True, ex=8)'))).toContain(
+      'r.set: no-unchecked-acquire',
+    );
   });
 
   test('and gets its time to live by a second command, or never', () => {
-    expect(found(lockedBy('if not r.setnx(key, token):\n    return\nr.expire(key, 8)'))).toContain(
+    expect(foundInPython(lockedBy('if not r.setnx(key, token):\n    return\nr.expire(key, 8)'))).toContain(
       'r.setnx: require-expiry',
     );
     const forEver = 'if not cache.add(key, token, timeout=None):\n    return';
-    expect(found(lockedBy(forEver))).toContain('cache.add: require-expiry');
+    expect(foundInPython(lockedBy(forEver))).toContain('cache.add: require-expiry');
   });
 });
 
 describe('a release', () => {
   test('GET, compare, and then DELETE', () => {
     const release = 'if r.get(key) == token:\n    r.delete(key)';
-    expect(found(lockedBy(TAKEN, release))).toEqual(['r.delete: no-get-then-del']);
+    expect(foundInPython(lockedBy(TAKEN, release))).toEqual(['r.delete: no-get-then-del']);
   });
 
   test.each([
     ['a script', `r.eval("""${COMPARES}""", 1, key, token)`],
     ['a script that was registered', 'UNLOCK(keys=[key], args=[token])'],
   ])('%s that compares is right; its answer 0 has to be heard', (_name, run) => {
-    expect(found(lockedBy(TAKEN, run))).toEqual([expect.stringContaining('no-unchecked-release')]);
-    expect(found(lockedBy(TAKEN, `if not ${run}:\n    logger.warning("lost %s", key)`))).toEqual([]);
+    expect(foundInPython(lockedBy(TAKEN, run))).toEqual([expect.stringContaining('no-unchecked-release')]);
+    expect(foundInPython(lockedBy(TAKEN, `if not ${run}:\n    logger.warning("lost %s", key)`))).toEqual([]);
   });
 });
 
@@ -139,16 +141,16 @@ describe('WATCH: a release that another request comes between does nothing', () 
 r.transaction(release, key)`;
 
   test('in a pipeline, and in a function that is given one', () => {
-    expect(found(lockedBy(TAKEN, piped('pipe.multi()')))).toEqual([]);
-    expect(found(lockedBy(TAKEN, handed('pipe.multi()')))).toEqual([]);
+    expect(foundInPython(lockedBy(TAKEN, piped('pipe.multi()')))).toEqual([]);
+    expect(foundInPython(lockedBy(TAKEN, handed('pipe.multi()')))).toEqual([]);
   });
 
   test('but not without MULTI, where the DEL is sent at once, or without WATCH', () => {
-    expect(found(lockedBy(TAKEN, piped('pass')))).toEqual(['pipe.delete: no-get-then-del']);
-    expect(found(lockedBy(TAKEN, handed('pass')))).toEqual(['pipe.delete: no-get-then-del']);
+    expect(foundInPython(lockedBy(TAKEN, piped('pass')))).toEqual(['pipe.delete: no-get-then-del']);
+    expect(foundInPython(lockedBy(TAKEN, handed('pass')))).toEqual(['pipe.delete: no-get-then-del']);
     const unwatched =
       'if r.get(key) == token:\n    pipe = r.pipeline()\n    pipe.delete(key)\n    pipe.execute()';
-    expect(found(lockedBy(TAKEN, unwatched))).toEqual(['pipe.delete: no-get-then-del']);
+    expect(foundInPython(lockedBy(TAKEN, unwatched))).toEqual(['pipe.delete: no-get-then-del']);
   });
 });
 
@@ -172,8 +174,10 @@ def pay(order_ids):
             charge(order_id)
 `;
   test('the code behind yield is the release', () => {
-    expect(found(manager('r.delete(key)'))).toEqual(['r.delete: no-blind-release']);
-    expect(found(manager('if not UNLOCK(keys=[key], args=[token]):\n    raise Lost(key)'))).toEqual([]);
+    expect(foundInPython(manager('r.delete(key)'))).toEqual(['r.delete: no-blind-release']);
+    expect(foundInPython(manager('if not UNLOCK(keys=[key], args=[token]):\n    raise Lost(key)'))).toEqual(
+      [],
+    );
   });
 
   const lockClass = (release: string): string => `${HEAD}
@@ -199,11 +203,11 @@ async def pay(order_id):
         await charge(order_id)
 `;
   test('a class gives back at the end what it took at the begin', () => {
-    expect(found(lockClass('await self.client.delete(self.name)'))).toEqual([
+    expect(foundInPython(lockClass('await self.client.delete(self.name)'))).toEqual([
       'self.client.delete: no-blind-release',
     ]);
     const compared = `if not await self.client.eval("""${COMPARES}""", 1, self.name, self.token):\n    raise Lost(self.name)`;
-    expect(found(lockClass(compared))).toEqual([]);
+    expect(foundInPython(lockClass(compared))).toEqual([]);
   });
 });
 
@@ -223,7 +227,7 @@ def once_at_a_time(seconds):
         return wrapper
     return decorate
 `;
-  expect(found(text)).toEqual(['r.set: require-unique-token', 'r.delete: no-blind-release']);
+  expect(foundInPython(text)).toEqual(['r.set: require-unique-token', 'r.delete: no-blind-release']);
 });
 
 describe("the client's own lock", () => {
@@ -233,8 +237,8 @@ def pay(order_id):
         charge(order_id)
 `;
   test('is right, and needs a time to live', () => {
-    expect(found(held(', timeout=8, blocking_timeout=2'))).toEqual([]);
-    expect(found(held(''))).toEqual(['r.lock: require-expiry']);
+    expect(foundInPython(held(', timeout=8, blocking_timeout=2'))).toEqual([]);
+    expect(foundInPython(held(''))).toEqual(['r.lock: require-expiry']);
   });
 
   test('has to be asked whether it was taken, unless it waits', () => {
@@ -247,9 +251,11 @@ def pay(order_id):
     finally:
         lock.release()
 `;
-    expect(found(taken('lock.acquire()'))).toEqual([]);
-    expect(found(taken('if not lock.acquire(blocking=False):\n    return'))).toEqual([]);
-    expect(found(taken('lock.acquire(blocking=False)'))).toEqual(['lock.acquire: no-unchecked-acquire']);
+    expect(foundInPython(taken('lock.acquire()'))).toEqual([]);
+    expect(foundInPython(taken('if not lock.acquire(blocking=False):\n    return'))).toEqual([]);
+    expect(foundInPython(taken('lock.acquire(blocking=False)'))).toEqual([
+      'lock.acquire: no-unchecked-acquire',
+    ]);
   });
 });
 
@@ -273,10 +279,10 @@ def pay(order_id):
     finally:
         locks.release(f"lock:{order_id}", "1")
 `;
-  expect(found(text, { beside: { 'shop/locks.py': helper('client.delete(key)') } })).toContain(
+  expect(foundInPython(text, { beside: { 'shop/locks.py': helper('client.delete(key)') } })).toContain(
     'locks.take: require-unique-token',
   );
-  expect(found(text)).toEqual([]);
+  expect(foundInPython(text)).toEqual([]);
 });
 
 test.each([
@@ -301,7 +307,7 @@ ${decorator}def release_lock(${self}key, token):
 leases = Leases()
 `;
     const reports = (option: string): string[] =>
-      found(
+      foundInPython(
         `${imports}
 def acquire_lock(order_id, seconds=8):
     return ${on}.acquire_lock(f"lock:{order_id}", ${option})
@@ -350,7 +356,7 @@ def acquire_lock(worker_id):
     if r.set(f"lock:{worker_id}", ME, nx=True, ex=30):
         r.set(f"heartbeat:{worker_id}", str(time.time()), ex=60)
 `;
-  expect(found(text)).toEqual([]);
+  expect(foundInPython(text)).toEqual([]);
 });
 
 test('whoever hears from a helper that the lock was lost, and says nothing, is told', () => {
@@ -373,7 +379,7 @@ def pay(order_id):
     charge(order_id)
     release_lock(f"lock:{order_id}", token)
 `;
-  expect(found(text, { beside: { 'shop/locks.py': helper } })).toEqual([
+  expect(foundInPython(text, { beside: { 'shop/locks.py': helper } })).toEqual([
     'take_lock: require-release',
     'release_lock: no-unchecked-release',
   ]);
@@ -401,21 +407,21 @@ def query(item_id):
 def forget(item_id):
     cache.delete(f"item:{item_id}")
 `;
-  expect(found(text)).toEqual([]);
+  expect(foundInPython(text)).toEqual([]);
 });
 
 test('a line is left out by a comment, and so is a file', () => {
   const release = '# eslint-disable-next-line lockproof/no-blind-release -- one process alone\nr.delete(key)';
-  expect(found(lockedBy(TAKEN, release))).toEqual([]);
-  expect(found(`# eslint-disable lockproof/no-blind-release\n${lockedBy(TAKEN)}`)).toEqual([]);
+  expect(foundInPython(lockedBy(TAKEN, release))).toEqual([]);
+  expect(foundInPython(`# eslint-disable lockproof/no-blind-release\n${lockedBy(TAKEN)}`)).toEqual([]);
 });
 
 test('a release that looks at the clock before leaves a lock alone that may be over', () => {
   const taken = 'end = time.monotonic() + 57\nif not cache.add(key, token, 60):\n    return';
   const release = 'if time.monotonic() < end:\n    cache.delete(key)';
-  expect(found(lockedBy(taken, release))).toEqual([]);
-  expect(found(lockedBy(taken.replace('token', '"1"'), release))).toEqual([]);
-  expect(found(lockedBy(taken, 'cache.delete(key)'))).toEqual(['cache.delete: no-blind-release']);
+  expect(foundInPython(lockedBy(taken, release))).toEqual([]);
+  expect(foundInPython(lockedBy(taken.replace('token', '"1"'), release))).toEqual([]);
+  expect(foundInPython(lockedBy(taken, 'cache.delete(key)'))).toEqual(['cache.delete: no-blind-release']);
 });
 
 test('what a long constructor keeps makes the key of a lock, and long work is work', () => {
@@ -437,7 +443,7 @@ ${many('total = order_id + ')}
         self.charge(order_id)
         r.delete(key)
 `;
-  expect(found(text)).toEqual([
+  expect(foundInPython(text)).toEqual([
     'r.set: require-release',
     'r.set: require-unique-token',
     'r.delete: no-blind-release',
@@ -450,9 +456,12 @@ describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => 
     fences.find(({ info }) => info === `python ${purpose}`)?.code ?? '';
 
   test('what it calls wrong is reported, and what it calls right is not', () => {
-    expect(found(shown('wrong'))).toEqual(['r.set: require-unique-token', 'r.delete: no-get-then-del']);
+    expect(foundInPython(shown('wrong'))).toEqual([
+      'r.set: require-unique-token',
+      'r.delete: no-get-then-del',
+    ]);
     expect(shown('right')).toContain('r.lock');
-    expect(found(shown('right'), { preset: 'strict' })).toEqual([]);
+    expect(foundInPython(shown('right'), { preset: 'strict' })).toEqual([]);
   });
 });
 
@@ -482,7 +491,7 @@ def toggle():
 def start_lockdown():
     return True
 `;
-  expect(found(text)).toEqual([]);
+  expect(foundInPython(text)).toEqual([]);
 });
 
 test('a package may hold a module of its own name', () => {
@@ -504,13 +513,13 @@ def job(redis, name):
         pass
 `;
   const beside = { 'shop/app.py': '', 'app/utils/locks.py': own };
-  expect(found(text, { beside })).not.toContain('RedisLock: require-expiry');
+  expect(foundInPython(text, { beside })).not.toContain('RedisLock: require-expiry');
 });
 
 const ASK = 'r.set(key, token, nx=True, ex=8)';
 const BLIND = ['no-blind-release'];
-const rulesOf = (...args: Parameters<typeof found>): string[] =>
-  found(...args).map((each) => each.replace(/^.*: /, ''));
+const rulesOf = (...args: Parameters<typeof foundInPython>): string[] =>
+  foundInPython(...args).map((each) => each.replace(/^.*: /, ''));
 
 test.each([
   `assert ${ASK}`,
@@ -573,7 +582,7 @@ test.each([
   'lock = redis.lock.Lock(timeout=8, redis=r, name=key)\nlock.acquire()',
   'from kazoo.recipe.lock import Lock\nlock = Lock(keeper, key)\nlock.acquire()',
 ])('nothing is wrong with %j', (take) => {
-  expect(found(lockedBy(take, 'lock.release()'))).toEqual([]);
+  expect(foundInPython(lockedBy(take, 'lock.release()'))).toEqual([]);
 });
 
 test.each(['redis_store', 'open_redis()'])(
@@ -597,7 +606,7 @@ def open_redis():
 );
 
 test("a script that can't be read, and gets more than a token and a time, may do anything", () => {
-  expect(found(lockedBy(TAKEN, 'r.eval(TEXT, 1, key, token, 3, 8)'))).toEqual([]);
+  expect(foundInPython(lockedBy(TAKEN, 'r.eval(TEXT, 1, key, token, 3, 8)'))).toEqual([]);
 });
 
 const defects = (text: string): (string | undefined)[] => lintPython(text).map(({ messageId }) => messageId);
@@ -724,7 +733,7 @@ ${more}`;
   const DROPS = '    def __enter__(self):\n        self.acquire()\n        return self\n';
 
   test('lets everybody into its block', () => {
-    expect(found(withClass(DROPS))).toEqual(['self.acquire: no-unchecked-acquire']);
+    expect(foundInPython(withClass(DROPS))).toEqual(['self.acquire: no-unchecked-acquire']);
   });
 
   test('leaves it to the block to ask', () => {

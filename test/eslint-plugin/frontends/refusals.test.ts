@@ -1,9 +1,7 @@
 /** Whether a refused acquire stops the work, and where a wrong value is reported. */
 import type { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { lintGo } from './lint-go.ts';
-import { lintJava } from './lint-java.ts';
-import { lintPython } from './lint-python.ts';
+import { lintGo, lintJava, lintPython } from './lint.ts';
 
 const idsOf = (messages: Linter.LintMessage[]): unknown[] => messages.map(({ messageId }) => messageId);
 const FIXED_AND_BLIND = ['fixedValue', 'blindDelete'];

@@ -1,7 +1,37 @@
 /** `.lua` files through ESLint itself: places, parse errors, comments that configure, odd texts. */
+import type { ESLint, Linter } from 'eslint';
 import { describe, expect, test } from 'vitest';
-import { plugin } from '../plugin.ts';
-import { lintFile } from './lint-files.ts';
+import { lintFolder, plugin } from '../../support/hosts/eslint.ts';
+import { buildProject } from '../../support/project.ts';
+
+interface Linted {
+  /** `line:column-endLine:endColumn messageId`, in the order of the file. */
+  reports: string[];
+  messages: Linter.LintMessage[];
+  /** The text of the file afterwards. */
+  text: string;
+}
+
+interface Options extends ESLint.Options {
+  /** After the config for Lua. */
+  configs?: Linter.Config[];
+}
+
+async function lintFile(
+  name: string,
+  text: string,
+  { configs = [], ...options }: Options = {},
+): Promise<Linted> {
+  using project = buildProject({ [name]: text });
+  const results = await lintFolder(project.folder, [plugin.configs.lua, ...configs], options);
+  const messages = results.flatMap((result) => result.messages);
+  return { reports: messages.map(summary), messages, text: project.read(name) };
+}
+
+function summary({ line, column, endLine, endColumn, messageId, message }: Linter.LintMessage): string {
+  const end = endLine === undefined ? '' : `-${String(endLine)}:${String(endColumn)}`;
+  return `${String(line)}:${String(column)}${end} ${messageId ?? message}`;
+}
 
 const NAME = 'redis/release-lock.lua';
 const RULE = 'lockproof/no-unguarded-script';

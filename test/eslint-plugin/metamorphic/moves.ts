@@ -4,7 +4,7 @@ import { analyze, type Variable } from '@typescript-eslint/scope-manager';
 import { AST_NODE_TYPES, type TSESTree } from '@typescript-eslint/utils';
 import { parse } from 'eslint-plugin-lockproof/project';
 import { childrenOf, contains } from 'lockproof-engine/syntax';
-import type { Files } from '../fixes/fix-project.ts';
+import type { Files } from '../../support/project.ts';
 
 type Node = TSESTree.Node;
 type System = 'commonjs' | 'module';

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTxtar } from '../../../scripts/quality/txtar.ts';
-import { isScript, type Files } from '../fixes/fix-project.ts';
+import type { Files } from '../../support/project.ts';
+import { isScript } from '../fixes/fix-project.ts';
 import { readCase } from '../fixes/golden/case-file.ts';
 
 export interface Program {

@@ -2,9 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Files } from '../../support/project.ts';
 import { readCase } from '../fixes/golden/case-file.ts';
-
-export type Files = Readonly<Record<string, string>>;
 
 const EXAMPLES = fileURLToPath(new URL('../../../examples', import.meta.url));
 const GOLDEN = fileURLToPath(new URL('../fixtures/fixes', import.meta.url));

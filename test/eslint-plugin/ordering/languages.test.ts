@@ -1,8 +1,6 @@
 /** The ordering checks in Go, Java and Python. `«wrong¦right»` marks where a faulty program differs from its twin. */
 import { describe, expect, test } from 'vitest';
-import { lintGoWithContexts as lintGo } from '../frontends/lint-go.ts';
-import { lintJava } from '../frontends/lint-java.ts';
-import { lintPython } from '../frontends/lint-python.ts';
+import { lintGoWithContexts as lintGo, lintJava, lintPython } from '../frontends/lint.ts';
 
 type Case = readonly [name: string, messageId: string, code: string];
 

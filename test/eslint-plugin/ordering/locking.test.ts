@@ -1,6 +1,6 @@
 /** Keys, nesting, releases, TTLs and scripts that keep a lock from doing its job. */
 import { expect, test } from 'vitest';
-import { setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 import { expectReports, handler, openProgram } from './support.ts';
 
 expectReports('require-shared-key', {

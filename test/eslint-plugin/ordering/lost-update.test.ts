@@ -4,7 +4,7 @@ import { createLocks, type Locks } from 'lockproof';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { startPostgresServer } from '../../support/postgres-server.ts';
 import { ownRedis } from '../../support/redis.ts';
-import { setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const [{ redis }, postgres] = await Promise.all([ownRedis(), startPostgresServer()]);
 const pool = postgres.openPool(3);

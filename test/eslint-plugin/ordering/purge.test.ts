@@ -1,6 +1,7 @@
 /** Work that deletes keys by a pattern, and with them its own lock. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from '../project/samples.ts';
 import { expectReports } from './support.ts';
 
 const purging = (purge: string): string => `

@@ -2,7 +2,7 @@
 import type { HostConfig } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
 import { expectMarkedFindings } from '../../support/cases.ts';
-import { setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const IMPORTS = `import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';

@@ -1,6 +1,7 @@
 /** TTLs that Redis refuses, and TTLs beside the time limit of a serverless route. */
 import { describe, expect, test } from 'vitest';
-import { CLIENT, setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from '../project/samples.ts';
 import { expectReports } from './support.ts';
 
 const REFUSED = '// ! refusedTtl';

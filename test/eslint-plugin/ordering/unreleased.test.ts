@@ -1,6 +1,7 @@
 /** Locks that stay held although their function has a release. */
 import { describe, expect, test } from 'vitest';
-import { CLIENT, setUp } from '../project/support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from '../project/samples.ts';
 import { expectReports } from './support.ts';
 
 const ABANDONED = '// ! abandonedWait';

@@ -1,7 +1,8 @@
 /** What the fence of a block claims, held against the plugin. */
 import { expect } from 'vitest';
+import { nameOf } from '../../support/hosts/eslint.ts';
 import { applyDiff } from './diff.ts';
-import { fixedBy, messagesOf, nameOf, suggestedBy } from './lint-block.ts';
+import { fixedBy, messagesOf, suggestedBy } from './lint-block.ts';
 import type { Block } from './page.ts';
 
 /** `blindDelete@7` on the page of `no-blind-release` is `no-blind-release/blindDelete@7`. */

@@ -4,8 +4,8 @@ import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import go from 'eslint-plugin-lockproof/go';
 import java from 'eslint-plugin-lockproof/java';
-import { root } from '../lint.ts';
-import { plugin } from '../plugin.ts';
+import { plugin } from '../../support/hosts/eslint.ts';
+import { root } from '../../support/project.ts';
 import type { Block } from './page.ts';
 
 const linter = new Linter({ cwd: root });
@@ -47,12 +47,6 @@ export const messagesOf = (block: Block, rule: string, code = block.code): Linte
 /** A block after `--fix`. */
 export const fixedBy = (block: Block, rule: string): string =>
   linter.verifyAndFix(block.code, configOf(block, rule), { filename: filenameOf(block) }).output;
-
-/** `no-blind-release/blindDelete`; what is no report of a rule (a parse error, say) shows its text. */
-export const nameOf = ({ ruleId, messageId, message }: Linter.LintMessage): string =>
-  ruleId?.startsWith('lockproof/') && messageId
-    ? `${ruleId.slice('lockproof/'.length)}/${messageId}`
-    : message;
 
 /** A block after the first suggestion of the first report of the page's rule. */
 export function suggestedBy(block: Block, rule: string): string | null {

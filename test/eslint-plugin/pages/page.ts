@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readMarkdown, type Fence } from '../../support/markdown.ts';
-import { root } from '../lint.ts';
+import { root } from '../../support/project.ts';
 
 const FOLDER = join(root, 'eslint-plugin/docs/rules');
 

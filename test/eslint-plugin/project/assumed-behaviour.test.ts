@@ -1,6 +1,7 @@
 /** For each assumption about a lock's behaviour, a project whose own code shows it to be false. No such lock may pass. */
 import { describe } from 'vitest';
-import { judgeEach, START, type Files } from './judge.ts';
+import type { Files } from '../../support/project.ts';
+import { judgeEach, START } from './judge.ts';
 
 const TAKE = "await redis.set(key, token, 'PX', 8000, 'NX')";
 const GUARD = `if (!(${TAKE})) return;`;

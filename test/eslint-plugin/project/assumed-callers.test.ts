@@ -1,6 +1,7 @@
 /** For each assumption about callers and releases, programs in which the project itself shows it to be false. */
 import { describe } from 'vitest';
-import { ACQUIRE, HELPERS, judgeEach, project, START, WORK, type Files } from './judge.ts';
+import type { Files } from '../../support/project.ts';
+import { ACQUIRE, HELPERS, judgeEach, project, START, WORK } from './judge.ts';
 
 const LEAKS = /^wrong;.* exits refuted by leavesLocked/;
 const DOES_NOT_PASS = /^(?:wrong|undecided)/;

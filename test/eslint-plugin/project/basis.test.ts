@@ -1,6 +1,7 @@
 /** A pass names what it rests on, and a lock that depends on code which was not followed does not pass. */
 import { expect, test } from 'vitest';
-import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT, CORRECT, WRONG } from './samples.ts';
 
 const UNLOCK = `"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0"`;
 

@@ -1,5 +1,6 @@
 /** A correct lock helper without a lock word, and a caller that misuses it. */
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 export const COMPARE = `"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0"`;
 

@@ -3,9 +3,10 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { IS_DEEP } from '../../support/depth.ts';
-import { lint } from '../lint.ts';
-import type { Files } from './judge.ts';
-import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.ts';
+import { lint } from '../../support/hosts/eslint.ts';
+import type { Files } from '../../support/project.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { blindLock, CLIENT, CORRECT, WRONG } from './samples.ts';
 import { TANGLES, times } from './tangles.ts';
 
 /** Analyses a project with one wrong lock, and plans its fix. */

@@ -1,6 +1,7 @@
 /** Broken locks in which no single command is wrong at first sight. None may pass, and none may drop off the list. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const HEAD = `${CLIENT}import { randomUUID } from 'node:crypto';
 import { releaseLease, renewLease, tryAcquireLease } from 'lockproof';

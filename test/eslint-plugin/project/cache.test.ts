@@ -8,7 +8,8 @@ import { tracked } from 'lockproof-engine/caches';
 import { markRead } from 'lockproof-engine/reads';
 import { BoundedCache } from '../../../eslint-plugin/src/project/cache/bounded-cache.ts';
 import { Inputs } from '../../../eslint-plugin/src/workspace/inputs.ts';
-import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT, CORRECT, WRONG } from './samples.ts';
 
 const owner = (value: string): string => `export function ownerId() { return ${value}; }`;
 const FILES = {

@@ -1,6 +1,7 @@
 /** A file that receives its lock helper is selected by its text, whatever else its `finally` block holds. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const GATE = `${CLIENT}import { unload } from './unload.js';
 export class Gate {

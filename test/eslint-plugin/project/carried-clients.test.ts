@@ -1,6 +1,6 @@
 /** The spelling of a SET suggests a client. That guess supports no pass where the project shows another one. */
 import { expect, test } from 'vitest';
-import { setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const KEYV = "import KeyvRedis from '@keyv/redis'; const store = new KeyvRedis();";
 const SOURCES = {

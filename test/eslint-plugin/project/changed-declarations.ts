@@ -1,5 +1,5 @@
 /** Edits outside all function bodies that change a lock's findings, although the lock's code does not name what has changed. */
-import { CLIENT } from './support.ts';
+import { CLIENT } from './samples.ts';
 
 interface ChangedDeclaration {
   readonly title: string;

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as fc from 'fast-check';
-import { CLIENT, CORRECT, WRONG } from './support.ts';
+import { CLIENT, CORRECT, WRONG } from './samples.ts';
 
 const PLAIN = 'export const size = () => 20;';
 const COMPARE =

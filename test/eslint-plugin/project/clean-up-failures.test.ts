@@ -1,6 +1,7 @@
 /** A call that fails in a `finally`, before the release, is an exit. */
 import { describe } from 'vitest';
-import { ACQUIRE, judgeEach, project, type Files } from './judge.ts';
+import type { Files } from '../../support/project.ts';
+import { ACQUIRE, judgeEach, project } from './judge.ts';
 
 const TIDY = `import { rm } from 'node:fs/promises';
 export async function tidy(id) { await rm(id); }

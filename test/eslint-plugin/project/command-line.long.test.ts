@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { check, ESLINT } from '../cli/lockproof.ts';
-import { LINTER, project, WRONG } from '../cli/project.ts';
+import { check, ESLINT, LINTER, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from '../cli/samples.ts';
 
 const CONFIG = `import { subscribe } from 'node:diagnostics_channel';
 import plugin from 'eslint-plugin-lockproof';

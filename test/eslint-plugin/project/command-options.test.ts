@@ -1,6 +1,6 @@
 /** A verdict follows from what a command's options make it do. An option that is unknown leaves the lock undecided, with no finding. */
 import { describe, expect, test } from 'vitest';
-import { setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 interface Client {
   readonly head: string;

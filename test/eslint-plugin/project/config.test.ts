@@ -3,8 +3,9 @@ import { Ajv } from 'ajv';
 import { Linter } from 'eslint';
 import { buildConfigSchema, ConfigError } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { plugin } from '../plugin.ts';
-import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
+import { plugin } from '../../support/hosts/eslint.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT, CORRECT, WRONG } from './samples.ts';
 
 const RULE = 'lockproof/no-blind-release';
 const BLIND = ['error blindDelete'];

@@ -1,7 +1,9 @@
 /** What a lock's key and token are made of, where they come from an object. */
 import { describe, expect, test } from 'vitest';
-import { reportsEach, START, type Files } from './judge.ts';
-import { blindLock, CLIENT, setUp } from './support.ts';
+import type { Files } from '../../support/project.ts';
+import { reportsEach, START } from './judge.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { blindLock, CLIENT } from './samples.ts';
 
 describe.each([
   ['a method', "keyOf() { return 'dock:lock:' + this.name; }", 'this.keyOf()'],

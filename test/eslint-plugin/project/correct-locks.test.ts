@@ -2,7 +2,8 @@
 import { basename } from 'node:path';
 import { groupDefects } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const SCRIPT = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 const EVAL = `redis.eval("${SCRIPT}", 1, key, token)`;

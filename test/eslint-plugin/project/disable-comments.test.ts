@@ -1,8 +1,9 @@
 /** Lockproof's own disable comments in every language, and fixes near disabled findings. */
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { plugin } from '../plugin.ts';
-import { CLIENT, setUp } from './support.ts';
+import { plugin } from '../../support/hosts/eslint.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const DISABLE = 'lockproof-disable-next-line no-blind-release';
 

@@ -1,7 +1,8 @@
 /** The faults of a critical section are injected in its own file. A caller repeats them only for what it supplies. */
 import { expect, test } from 'vitest';
 import { recordWork } from '../../support/work.ts';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const MUTEX = `${CLIENT}
 const RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";

@@ -9,7 +9,7 @@ import { loadVisitorKeys } from '../../../eslint-plugin/src/frontends/parse/sour
 import { draw } from '../../../scripts/quality/draw.ts';
 import { isInShare } from '../../support/share.ts';
 import { listPrograms } from '../metamorphic/programs.ts';
-import { setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
 

@@ -3,8 +3,9 @@ import { ESLint } from 'eslint';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { readBaseline } from '../../../eslint-plugin/src/api/baseline/format.ts';
-import { plugin } from '../plugin.ts';
-import { CLIENT, setUp, WRONG } from './support.ts';
+import { plugin } from '../../support/hosts/eslint.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT, WRONG } from './samples.ts';
 
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const windows1252 = (text: string): Buffer => Buffer.from(text, 'latin1');

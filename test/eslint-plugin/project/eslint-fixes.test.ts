@@ -1,10 +1,12 @@
 /** ESLint gets a lock's whole fix in one edit, or a message that names the command which has it. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import type { Files } from '../../support/project.ts';
 import { recordWork } from '../../support/work.ts';
-import { fixProject, manifest, type Files } from '../fixes/fix-project.ts';
-import { lint, type LintOptions } from '../lint.ts';
-import { CLIENT, setUp } from './support.ts';
+import { fixProject, manifest } from '../fixes/fix-project.ts';
+import { lint, type LintOptions } from '../../support/hosts/eslint.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 function setUpEslint(files: Files) {
   const { at, root } = setUp({ 'package.json': manifest(true), ...files });

@@ -3,9 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { lint, root as repository, type LintOptions } from '../lint.ts';
-import { plugin } from '../plugin.ts';
-import { CLIENT, CORRECT, setUp, WRONG } from './support.ts';
+import { lint, plugin, type LintOptions } from '../../support/hosts/eslint.ts';
+import { root as repository } from '../../support/project.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT, CORRECT, WRONG } from './samples.ts';
 
 function setUpEslint(files: Readonly<Record<string, string>>, options: LintOptions = {}) {
   const project = setUp({ 'package.json': '{ "private": true, "type": "module" }', ...files });

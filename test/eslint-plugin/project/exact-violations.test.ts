@@ -1,7 +1,8 @@
 /** A lock whose violation rests on no guess is wrong, and not undecided. */
 import { describe, expect, test } from 'vitest';
-import { ACQUIRE, HELPERS, judgeEach, project, WORK, type Files } from './judge.ts';
-import { setUp } from './support.ts';
+import type { Files } from '../../support/project.ts';
+import { ACQUIRE, HELPERS, judgeEach, project, WORK } from './judge.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 async function listFindings(files: Files) {
   const { locks, place } = setUp(files);

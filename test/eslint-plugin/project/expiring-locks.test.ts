@@ -1,6 +1,7 @@
 /** A lock without a release is checked for what it does when Redis fails. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const caught = (key: string, fallback: string): string => `
   if (!(await redis.set('${key}', '1', 'EX', 120, 'NX').catch(() => ${fallback}))) return;`;

@@ -1,6 +1,7 @@
 /** The plain DEL of a helper with an optional token keeps its finding until every caller is shown to pass one. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const GATE = `${CLIENT}import { releaseLease } from 'lockproof';
 export async function acquire(key, token = 'in') {

@@ -3,7 +3,8 @@ import { symlinkSync } from 'node:fs';
 import tsParser from '@typescript-eslint/parser';
 import { MAX_FILE_BYTES, parse } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { blindLock, setUp, WRONG } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { blindLock, WRONG } from './samples.ts';
 
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const COMMONJS = `const redis = new (require('ioredis'))();\n${blindLock().replace('export', 'exports.load =')};`;

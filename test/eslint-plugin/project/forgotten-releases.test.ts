@@ -1,6 +1,7 @@
 /** Requests that never release their lock, each beside a twin that does, or whose key is meant to expire. */
 import { describe } from 'vitest';
-import { ACQUIRE, HELPERS, judgeEach, project, reportsEach, START, type Files } from './judge.ts';
+import type { Files } from '../../support/project.ts';
+import { ACQUIRE, HELPERS, judgeEach, project, reportsEach, START } from './judge.ts';
 
 const REDLOCK = `${START}import Redlock from 'redlock'; const redlock = new Redlock([redis]);\n`;
 const TAKE = "redlock.acquire(['dock:lock:' + id], 8000)";

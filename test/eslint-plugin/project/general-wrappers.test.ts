@@ -1,7 +1,8 @@
 /** A general wrapper has no key of its own. Each caller's key is judged by itself, whatever a comment in the wrapper says. */
 import { describe, expect, test } from 'vitest';
-import { START, type Files } from './judge.ts';
-import { setUp } from './support.ts';
+import type { Files } from '../../support/project.ts';
+import { START } from './judge.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const COMMENT = '\n// lockproof: not-a-lock\n';
 const SET = "redis.set(key, value, 'EX', 30, 'NX')";

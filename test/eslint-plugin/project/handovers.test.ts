@@ -1,6 +1,7 @@
 /** A `return` that hands the lock to a caller is no leak, if the project's callers release it. */
 import { describe } from 'vitest';
-import { reportsEach, START, type Files } from './judge.ts';
+import type { Files } from '../../support/project.ts';
+import { reportsEach, START } from './judge.ts';
 
 const GUARDED = 'try { return await work(); } finally { await this.unlock(); }';
 

@@ -1,7 +1,8 @@
 /** An imported helper is followed because of what it sends, whatever it is called. */
 import { describe, expect, test } from 'vitest';
 import { COMPARE } from './berths.ts';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const ACQUIRE = "(id) { return (await redis.set(`dock:${id}`, '1', 'EX', 9, 'NX')) === 'OK'; }";
 const RELEASE = '(id) { await redis.del(`dock:${id}`); }';

@@ -1,8 +1,8 @@
 /** A right lock to vary, and its table of obligations as one line. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
-
-export type Files = Readonly<Record<string, string>>;
+import { setUp } from '../../support/hosts/api.ts';
+import type { Files } from '../../support/project.ts';
+import { CLIENT } from './samples.ts';
 
 export const START = `${CLIENT}const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 `;

@@ -1,6 +1,6 @@
 /** A client adds its `keyPrefix` in every method except `sendCommand`, so a lock that mixes the two has two keys. */
 import { expect, test } from 'vitest';
-import { setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const nodeRedis = (options: string): string => `import { createClient } from 'redis';
 export const redis = await createClient(${options}).on('error', console.error).connect();`;

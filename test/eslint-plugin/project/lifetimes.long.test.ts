@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readArchive } from '../../support/cases.ts';
-import { setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const listOnce = (words: readonly string[]): string => [...new Set(words)].join(', ');
 

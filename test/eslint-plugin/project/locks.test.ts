@@ -1,7 +1,8 @@
 /** Lock records: every use of a key in the repository, or a gap where one cannot be explained. */
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { blindLock, CLIENT, CORRECT, WRONG } from './samples.ts';
 
 const KEY = '`dock:lock:${id}`';
 const using = (code: string, name = 'show'): string => `${CLIENT}export const ${name} = (id) => ${code};`;

@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { BASES } from 'lockproof-engine';
 import { describe, expect, test } from 'vitest';
-import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK, type Files } from './judge.ts';
-import { setUp } from './support.ts';
+import type { Files } from '../../support/project.ts';
+import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK } from './judge.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const FREE = 'await free(key, token);';
 

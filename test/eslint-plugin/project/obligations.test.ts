@@ -1,7 +1,9 @@
 /** Each of a lock's five obligations is shown, assumed, refuted or not shown, and only a lock without the last two passes. */
 import { describe, expect, test } from 'vitest';
-import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK, type Files } from './judge.ts';
-import { CLIENT, setUp } from './support.ts';
+import type { Files } from '../../support/project.ts';
+import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK } from './judge.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 test('a well-formed lock shows all five, each by a run', async () => {
   const [lock] = await setUp(project()).locks();

@@ -1,6 +1,6 @@
 /** A lock that RxJS's `finalize` releases. */
 import { expect, test } from 'vitest';
-import { setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const guard = (
   body: string,

@@ -1,9 +1,10 @@
 /** A fault that lies wholly in a helper is reported there, once. One that its author has decided on is left to `strict`. */
 import { describe, expect, test } from 'vitest';
-import { check } from '../cli/lockproof.ts';
-import { lint } from '../lint.ts';
+import { check } from '../../support/hosts/command-line.ts';
+import { lint } from '../../support/hosts/eslint.ts';
 import { HELPERS, project, WORK } from './judge.ts';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const SET = "redis.set(key, token, 'PX', ttl, 'NX')";
 const ACQUIRE = `if (!(await ${SET})) return;`;

@@ -1,7 +1,7 @@
 /** A lock that is taken beside its helper stays listed when another file uses that helper too. */
 import { expect, test } from 'vitest';
 import { HELPERS, project, WORK } from './judge.ts';
-import { setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const TESTED = 'if (!(await take(key, token))) return;';
 const UNREAD = 'insist(await take(key, token));';

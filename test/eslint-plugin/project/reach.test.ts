@@ -1,7 +1,8 @@
 /** A lock is reached through imports, whatever words its caller contains. */
 import { describe, expect, test } from 'vitest';
 import { BERTHS, COMPARE, leak, rulesOf } from './berths.ts';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 describe('a caller without a lock word', () => {
   const layers = Object.fromEntries(

@@ -1,8 +1,9 @@
 /** A lock has the key that the project spells, however far from the command that is. */
 import { describe, expect, test } from 'vitest';
+import type { Files } from '../../support/project.ts';
 import { recordWork, sumWork } from '../../support/work.ts';
-import type { Files } from './judge.ts';
-import { blindLock, CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { blindLock, CLIENT } from './samples.ts';
 
 const hasKeysEach = (cases: Readonly<Record<string, readonly [Files, ...(string | null)[]]>>): void => {
   test.each(Object.entries(cases))('%s', async (_, [files, ...patterns]) => {

@@ -1,7 +1,8 @@
 /** A call on an object that a run knows nothing about is resolved by types and wiring, whatever words it contains. */
 import { describe, expect, test } from 'vitest';
 import { BERTHS, COMPARE, leak, rulesOf } from './berths.ts';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 describe('an unknown receiver has its declared type', () => {
   const IMPORT = "import { Berths } from './berths';\n";

@@ -1,6 +1,7 @@
 /** A lock that is renewed during its work is not meant to expire, and a leader that never resigns gives its lock to nobody. */
 import { describe } from 'vitest';
-import { judgeEach, START, type Files } from './judge.ts';
+import type { Files } from '../../support/project.ts';
+import { judgeEach, START } from './judge.ts';
 
 const HEAD = `${START}const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 8000) end return 0";`;
 

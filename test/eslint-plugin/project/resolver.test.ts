@@ -1,6 +1,7 @@
 /** A lock is found only if the import of its acquire resolves. */
 import { expect, test } from 'vitest';
-import { blindLock, CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { blindLock, CLIENT } from './samples.ts';
 
 const HELPER = `${CLIENT}export const enter = (key, token) => redis.set(key, token, 'PX', 8000, 'NX');`;
 const paths = { '@/*': ['./lib/src/*'] };

@@ -1,6 +1,7 @@
 /** Calls of the runtime that always throw, and tests of its results that never fail. */
 import { describe, expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const START = `${CLIENT}import { acquireLease, createLocks, keepLease, releaseLease, renewLease, trackLease, tryAcquireLease, withLock } from 'lockproof';
 import { alert, settings } from 'yard';

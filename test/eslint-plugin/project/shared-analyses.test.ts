@@ -5,9 +5,10 @@ import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MUTEX, mutexCaller } from '../../extension/support/samples.ts';
-import { check } from '../cli/lockproof.ts';
+import { check } from '../../support/hosts/command-line.ts';
 import { recordWork, sumWork } from '../../support/work.ts';
-import { setUp, WRONG } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { WRONG } from './samples.ts';
 
 const FILES = { 'backup.js': mutexCaller('backup'), 'mutex.js': MUTEX, 'sweep.js': mutexCaller('sweep') };
 

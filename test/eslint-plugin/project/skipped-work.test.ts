@@ -5,7 +5,8 @@ import plugin from 'eslint-plugin-lockproof';
 import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
 import { recordWork, sumWork } from '../../support/work.ts';
-import { blindLock, CLIENT, setUp, WRONG } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { blindLock, CLIENT, WRONG } from './samples.ts';
 
 test.each([
   [false, 'fills a record', "await redis.multi().hsetnx(id, 'state', 'new').hsetnx(id, 'size', 0).exec();"],

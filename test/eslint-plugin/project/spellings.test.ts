@@ -6,8 +6,8 @@ import plugin from 'eslint-plugin-lockproof';
 import { createProject, type Finding } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
 import { IMPORT, PLAIN, section } from '../cli/helper-project.ts';
-import { check } from '../cli/lockproof.ts';
-import { project, WRONG } from '../cli/project.ts';
+import { check, project } from '../../support/hosts/command-line.ts';
+import { WRONG } from '../cli/samples.ts';
 import { manifest } from '../fixes/fix-project.ts';
 
 const caller = (name: string, specifier: string): string =>

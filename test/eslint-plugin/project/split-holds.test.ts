@@ -1,6 +1,6 @@
 /** A hold whose routes each have a file, and in which no name says "lock". The comparison of its owner joins them. */
 import { judgeEach, reportsEach, START } from './judge.ts';
-import { CLIENT } from './support.ts';
+import { CLIENT } from './samples.ts';
 
 const route = (name: string, body: string, head = CLIENT): string => `import { berthOf } from './names.js';
 ${head}export async function ${name}(request) {

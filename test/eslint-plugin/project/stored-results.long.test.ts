@@ -16,7 +16,8 @@ import {
   LAYERED_FILES,
   listSources,
 } from './changing-project.ts';
-import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { blindLock, CLIENT, CORRECT, WRONG } from './samples.ts';
 
 /** All that `check` prints from. */
 async function check(project: Project, root: string, paths = listSources(root)) {

@@ -1,6 +1,7 @@
 /** A command belongs to a lock only if it can reach the lock's store. */
 import { describe } from 'vitest';
-import { reportsEach, START, type Files } from './judge.ts';
+import type { Files } from '../../support/project.ts';
+import { reportsEach, START } from './judge.ts';
 
 const SHARED = `${START}export async function ship(id: string) {
   const token = crypto.randomUUID();

@@ -1,7 +1,8 @@
 /** Code that removes keys which it has found in a list or by age is no holder, and says nothing about what those keys are. */
 import { describe, expect, test } from 'vitest';
-import { judgeEach, reportsEach, START, type Files } from './judge.ts';
-import { setUp } from './support.ts';
+import type { Files } from '../../support/project.ts';
+import { judgeEach, reportsEach, START } from './judge.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const LOCK = `export async function ship(id) {
   const token = crypto.randomUUID();

@@ -1,6 +1,6 @@
 /** Projects in which many paths lead from a lock to one declaration. Each has one wrong lock, in `ship.ts`. */
-import type { Files } from './judge.ts';
-import { CLIENT } from './support.ts';
+import type { Files } from '../../support/project.ts';
+import { CLIENT } from './samples.ts';
 
 /** Returns an index below the limit. */
 export type Choose = (limit: number) => number;

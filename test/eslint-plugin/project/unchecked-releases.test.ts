@@ -1,6 +1,7 @@
 /** Whether a helper may drop the reply of its release follows from its callers, and not from the names of its parameters. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const SCRIPT = `"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0"`;
 

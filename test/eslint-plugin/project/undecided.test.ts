@@ -1,6 +1,7 @@
 /** A key is undecided only while there is a real doubt, and is left out only on evidence. */
 import { expect, test } from 'vitest';
-import { CLIENT, setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
+import { CLIENT } from './samples.ts';
 
 const PROVIDER = `${CLIENT}export async function lock(key, ttl) { return !!(await redis.set(key, '1', 'EX', ttl, 'NX')); }
 export async function waitForLock(key, ttl) { while (!(await lock(key, ttl))) await sleep(50); }

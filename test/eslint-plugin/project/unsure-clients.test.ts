@@ -1,6 +1,6 @@
 /** A lock passes only if its client is known to read the options of its SET. */
 import { expect, test } from 'vitest';
-import { setUp } from './support.ts';
+import { setUp } from '../../support/hosts/api.ts';
 
 const NODE_REDIS = "import { createClient } from 'redis'; const redis = createClient();";
 const IOREDIS = "import { Redis } from 'ioredis'; const redis = new Redis();";

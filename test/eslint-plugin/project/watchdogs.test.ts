@@ -1,6 +1,7 @@
 /** A watchdog in another file that only stops its own timer does not stop the work. */
 import { describe } from 'vitest';
-import { judgeEach, START, type Files } from './judge.ts';
+import type { Files } from '../../support/project.ts';
+import { judgeEach, START } from './judge.ts';
 
 const RENEW = `"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 8000) end return 0"`;
 const STOP = `{

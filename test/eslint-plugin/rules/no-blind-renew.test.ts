@@ -1,4 +1,4 @@
-import { ruleNamed } from '../plugin.ts';
+import { ruleNamed } from '../../support/hosts/eslint.ts';
 import { ioredis, tester } from '../tester.ts';
 
 const lock = (body: string, client = "import { redis } from './redis';"): string => `${client}

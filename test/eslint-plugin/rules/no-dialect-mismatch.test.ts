@@ -1,4 +1,4 @@
-import { ruleNamed } from '../plugin.ts';
+import { ruleNamed } from '../../support/hosts/eslint.ts';
 import { ioredis, nodeRedis, tester } from '../tester.ts';
 import { inProject } from './projects.ts';
 

@@ -1,4 +1,4 @@
-import { ruleNamed } from '../plugin.ts';
+import { ruleNamed } from '../../support/hosts/eslint.ts';
 import { ioredis, tester } from '../tester.ts';
 
 tester.run('no-release-without-acquire', ruleNamed('no-release-without-acquire'), {

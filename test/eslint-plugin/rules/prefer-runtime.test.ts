@@ -1,4 +1,4 @@
-import { ruleNamed } from '../plugin.ts';
+import { ruleNamed } from '../../support/hosts/eslint.ts';
 import { ioredis, tester } from '../tester.ts';
 import { COMPARE_AND_DELETE, locked } from './snippets.ts';
 

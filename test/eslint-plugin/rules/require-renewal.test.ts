@@ -2,8 +2,8 @@ import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../lint.ts';
-import { plugin } from '../plugin.ts';
+import { plugin } from '../../support/hosts/eslint.ts';
+import { root } from '../../support/project.ts';
 import { COMPARE_AND_DELETE } from './snippets.ts';
 
 const linter = new Linter({ cwd: root });

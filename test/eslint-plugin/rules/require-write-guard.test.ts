@@ -1,4 +1,4 @@
-import { ruleNamed } from '../plugin.ts';
+import { ruleNamed } from '../../support/hosts/eslint.ts';
 import { tester } from '../tester.ts';
 import { locked } from './snippets.ts';
 

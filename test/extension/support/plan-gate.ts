@@ -2,8 +2,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { Project } from '../../support/project.ts';
 import { until } from '../../support/until.ts';
-import type { Project } from './project.ts';
 
 const FORMATTER = `const { existsSync, writeFileSync } = require('node:fs');
 exports.resolveConfig = async () => ({});

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { startRedisServer } from 'lockproof/testing';
-import type { Project } from './project.ts';
+import type { Project } from '../../support/project.ts';
 
 /** Moves the function that releases the lock to a file of its own, `src/unlock.ts`. */
 export function splitLocks(shop: Project): void {

@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { withLock } from 'lockproof';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockproof, lockproofHere } from '../../eslint-plugin/cli/lockproof.ts';
+import { lockproof, lockproofHere } from '../../support/hosts/command-line.ts';
 import { usedKeys } from '../../eslint-plugin/cli/used-keys.ts';
 
 interface Report {

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { lockproofHere, root } from '../../eslint-plugin/cli/lockproof.ts';
-import { project } from '../../eslint-plugin/cli/project.ts';
+import { lockproofHere, project } from '../../support/hosts/command-line.ts';
+import { root } from '../../support/project.ts';
 
 const RIGHT = readFileSync(join(root, 'test/runtime/cli/fixtures/locks/compare-and-delete.js'), 'utf8');
 /** Its release reads, compares and deletes: of all races one breaks it. */

@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { installRuntime } from '../../support/installed-runtime.ts';
-import { lockproof, root, type CheckJson } from '../../eslint-plugin/cli/lockproof.ts';
-import { LINTER, project, WRONG } from '../../eslint-plugin/cli/project.ts';
+import { LINTER, lockproof, project, type CheckJson } from '../../support/hosts/command-line.ts';
+import { WRONG } from '../../eslint-plugin/cli/samples.ts';
+import { root } from '../../support/project.ts';
 
 const CLI = JSON.stringify(pathToFileURL(join(root, 'eslint-plugin/dist/cli.js')).href);
 

@@ -9,8 +9,7 @@ import { readSignature } from '../../../runtime/src/cli/prove/signature.ts';
 import { unpacked } from '../../../scripts/npm-package.mjs';
 import { ownRedis } from '../../support/redis.ts';
 import { until } from '../../support/until.ts';
-import { lockproof, lockproofHere, type Run } from '../../eslint-plugin/cli/lockproof.ts';
-import { project } from '../../eslint-plugin/cli/project.ts';
+import { lockproof, lockproofHere, project, type Run } from '../../support/hosts/command-line.ts';
 import { usedKeys } from '../../eslint-plugin/cli/used-keys.ts';
 
 const LOCKS = 'test/runtime/cli/fixtures/locks';

@@ -13,8 +13,7 @@ import { createCluster as createCluster4 } from 'redis-4';
 import { createCluster as createCluster6 } from 'redis';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { startTopology } from '../../support/topologies.ts';
-import { lockproof, lockproofHere } from '../../eslint-plugin/cli/lockproof.ts';
-import { project } from '../../eslint-plugin/cli/project.ts';
+import { lockproof, lockproofHere, project } from '../../support/hosts/command-line.ts';
 import { releaseLate, runWatch } from './watched.ts';
 
 const [cluster, sentinel] = await Promise.all([startTopology.Cluster(), startTopology.Sentinel()]);

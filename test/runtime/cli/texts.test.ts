@@ -5,7 +5,8 @@ import { expect, test } from 'vitest';
 import { findLanguage } from '../../../eslint-plugin/src/cli/shared/texts.ts';
 import { TEXTS as PLUGIN_TEXTS } from '../../../eslint-plugin/src/cli/texts.ts';
 import { TEXTS } from '../../../runtime/src/cli/texts.ts';
-import { lockproof, lockproofHere, root } from '../../eslint-plugin/cli/lockproof.ts';
+import { lockproof, lockproofHere } from '../../support/hosts/command-line.ts';
+import { root } from '../../support/project.ts';
 
 /** The texts by their place in the table; a function's source stands for what it says. */
 function sentences(value: unknown, place = ''): Map<string, string> {

@@ -6,8 +6,7 @@ import { createLocks } from 'lockproof';
 import { channelOf } from 'lockproof/events';
 import { InMemoryRedis } from 'lockproof/testing';
 import { expect, test } from 'vitest';
-import { lockproof, lockproofHere } from '../../eslint-plugin/cli/lockproof.ts';
-import { project } from '../../eslint-plugin/cli/project.ts';
+import { lockproof, lockproofHere, project } from '../../support/hosts/command-line.ts';
 
 interface Advice {
   kind: string;

@@ -9,8 +9,7 @@ import { createLocks } from 'lockproof';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../support/until.ts';
-import { lockproof, lockproofHere } from '../../eslint-plugin/cli/lockproof.ts';
-import { project } from '../../eslint-plugin/cli/project.ts';
+import { lockproof, lockproofHere, project } from '../../support/hosts/command-line.ts';
 import { outliveLock, releaseLate, runWatch, watched, type Watched } from './watched.ts';
 
 /** What it exports has no types for ES modules. */

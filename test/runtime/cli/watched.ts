@@ -10,7 +10,7 @@ import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.ts'
 import { Reporter } from '../../../runtime/src/cli/watch/reporter.ts';
 import { Tracker, type TrackerOptions } from '../../../runtime/src/cli/watch/tracker.ts';
 import { until } from '../../support/until.ts';
-import { lockproofHere, type Run } from '../../eslint-plugin/cli/lockproof.ts';
+import { lockproofHere, type Run } from '../../support/hosts/command-line.ts';
 
 export interface Traffic {
   /** A client of a program with this name; without one it can't be told from others on this host. */

@@ -8,7 +8,8 @@ import * as lockproof from 'lockproof';
 import { LOST_CHANNEL } from 'lockproof/events';
 import { vi } from 'vitest';
 import { requireOwnProcess } from '../../../support/own-process.ts';
-import type { Files, Fixed } from '../fix-project.ts';
+import type { Files } from '../../../support/project.ts';
+import type { Fixed } from '../fix-project.ts';
 import { toCommonJs, type Traits } from './programs.ts';
 
 interface Reader {

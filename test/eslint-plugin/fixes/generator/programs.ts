@@ -1,6 +1,7 @@
 /** Combines layouts, values, releases, renewals, other uses of the key, clients and module systems into small projects. */
 import * as fc from 'fast-check';
-import { manifest, type Files } from '../fix-project.ts';
+import type { Files } from '../../../support/project.ts';
+import { manifest } from '../fix-project.ts';
 import { LAYOUTS, type Parts } from './layouts.ts';
 
 const CLIENTS = {

@@ -3,7 +3,8 @@
  * and the expected result from the first `== section ==` line on. CONTRIBUTING.md describes the header.
  */
 import { readTxtar } from '../../../../scripts/quality/txtar.ts';
-import type { Files, FixOptions } from '../fix-project.ts';
+import type { Files } from '../../../support/project.ts';
+import type { FixOptions } from '../fix-project.ts';
 
 const OUTCOMES = ['fixed', 'partly fixed', 'unchanged', 'no finding'] as const;
 export type Outcome = (typeof OUTCOMES)[number];

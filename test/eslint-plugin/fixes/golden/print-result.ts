@@ -1,7 +1,8 @@
 /** Prints the result of a golden case: its findings, the fixes, their whole diff, and why other findings are left. */
 import { structuredPatch } from 'diff';
 import type { Finding } from 'eslint-plugin-lockproof/project';
-import type { Files, Fixed, Planned } from '../fix-project.ts';
+import type { Files } from '../../../support/project.ts';
+import type { Fixed, Planned } from '../fix-project.ts';
 
 export function printResult(before: Files, { files, found, applied, left }: Fixed): string {
   const sections = {

@@ -1,5 +1,6 @@
 /** What users read of a golden case: each key is a pattern or an expression of theirs, and each message is a whole sentence. */
-import type { Files, Fixed } from '../fix-project.ts';
+import type { Files } from '../../../support/project.ts';
+import type { Fixed } from '../fix-project.ts';
 
 /** `this`, an object, a function, or nothing. */
 const NO_KEY = /^(?:this$|self$|\{|function\b|(?:async )?(?:\([^()]*\)|\w+) =>|$)/;

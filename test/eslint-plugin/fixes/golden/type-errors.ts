@@ -1,8 +1,7 @@
 /** Compiles the TypeScript files of golden cases before and after their fixes, against the installed clients. */
 import { spawnSync } from 'node:child_process';
 import { join, posix } from 'node:path';
-import { buildProject } from '../../../support/project.ts';
-import type { Files } from '../fix-project.ts';
+import { buildProject, type Files } from '../../../support/project.ts';
 
 export type Versions = Readonly<Record<'before' | 'after', Files>>;
 

@@ -1,7 +1,8 @@
 /** Combines one trap with the layouts, values, releases, clients and wrappers that the fixer supports. */
 import { transformSync } from 'esbuild';
 import * as fc from 'fast-check';
-import { manifest, type Files } from '../fix-project.ts';
+import type { Files } from '../../../support/project.ts';
+import { manifest } from '../fix-project.ts';
 import { LAYOUTS, type Parts } from '../generator/layouts.ts';
 import { indent } from '../generator/programs.ts';
 import { LEADER_TRAPS, writeLeader } from './leaders.ts';

@@ -7,7 +7,7 @@ import * as ioredis from 'ioredis';
 import * as lockproof from 'lockproof';
 import * as nodeRedis from 'redis';
 import { expect, vi } from 'vitest';
-import type { Files } from '../fix-project.ts';
+import type { Files } from '../../../support/project.ts';
 
 type Callback = () => unknown;
 

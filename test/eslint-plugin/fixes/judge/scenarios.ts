@@ -3,7 +3,7 @@
  * same. The fixed program may warn that it has lost its lock, and `EXCUSES` lists the other differences that are allowed.
  */
 import type { Redis } from 'ioredis';
-import type { Files } from '../fix-project.ts';
+import type { Files } from '../../../support/project.ts';
 import { Sandbox, toModules, type Modules } from './sandbox.ts';
 
 export interface Server {

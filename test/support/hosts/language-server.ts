@@ -1,4 +1,4 @@
-/** One server for a whole test file, and a new project for each test. */
+/** Opens projects in the editor's language server: one server for a whole test file, and a new project for each test. */
 import { existsSync } from 'node:fs';
 import { extname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -13,8 +13,8 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { EDITOR_LANGUAGES } from '../../../extension/src/protocol/languages.ts';
-import { LanguageServer } from './language-server.ts';
-import { createProject } from './project.ts';
+import { LanguageServer } from '../../extension/support/language-server.ts';
+import { createProject } from '../../extension/support/project.ts';
 
 export async function shareServer(
   options?: Parameters<typeof LanguageServer.start>[1],

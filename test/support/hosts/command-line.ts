@@ -1,4 +1,4 @@
-/** Runs the CLI, either built in a child process or from source in the test's process. */
+/** Runs the command line on a user's project, either built in a child process or from source in the test's process. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { join } from 'node:path';
@@ -9,15 +9,33 @@ import { run as runInPlugin } from '../../../eslint-plugin/src/cli/run.ts';
 import { isPluginCommand, splitArguments } from '../../../eslint-plugin/src/cli/shared/commands.ts';
 import { Terminal } from '../../../eslint-plugin/src/cli/shared/terminal.ts';
 import { run as runInRuntime } from '../../../runtime/src/cli/run.ts';
-import { V8_FLAGS } from '../../support/v8-flags.ts';
+import { installRuntime } from '../installed-runtime.ts';
+import { projectForTest, root, type Contents } from '../project.ts';
+import { V8_FLAGS } from '../v8-flags.ts';
 
 export type CheckJson = ReturnType<typeof toJson>;
 
-export const root = join(import.meta.dirname, '../../..');
 const BIN = join(root, 'runtime/bin/lockproof.js');
 
 /** The arguments with which Node runs ESLint. */
 export const ESLINT = [...V8_FLAGS, join(root, 'node_modules/eslint/bin/eslint.js')];
+
+export const LINTER = ['eslint', 'eslint-plugin-lockproof'];
+
+/**
+ * Makes a project that lasts as long as its test.
+ *
+ * @param packages their names, as below `node_modules`
+ * @param files their texts by their paths
+ */
+export function project(packages: readonly string[], files: Contents): string {
+  // Projects without the linter run their code, and `prove` must share its copy of the runtime with that code.
+  const isCopy = packages.includes('lockproof') && packages.includes('eslint-plugin-lockproof');
+  const runtime = isCopy ? installRuntime() : undefined;
+  const dependencies = packages.includes('lockproof') ? { lockproof: 'file:lockproof.tgz' } : undefined;
+  const manifest = JSON.stringify({ type: 'module', dependencies });
+  return projectForTest({ 'package.json': manifest, ...files }, { packages, runtime }).folder;
+}
 
 export interface Run {
   /** As a shell shows it: 128 plus the number of a signal that has ended the process. */

@@ -1,4 +1,4 @@
-/** Temporary projects for the tests of the project model. */
+/** Opens a project through the API that the command line, ESLint and the editor share. */
 import { relative } from 'node:path';
 import {
   createProject,
@@ -6,24 +6,7 @@ import {
   type Location,
   type ProjectOptions,
 } from 'eslint-plugin-lockproof/project';
-import { projectForTest, type Contents } from '../../support/project.ts';
-
-export const CLIENT = "import { Redis } from 'ioredis'; const redis = new Redis();\n";
-
-/** Acquires on its line 3 and deletes without a comparison on its line 4. */
-export const blindLock = (key = '`dock:lock:${id}`'): string => `export async function load(id, work) {
-  const key = ${key}, token = crypto.randomUUID();
-  if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
-  try { await work(); } finally { await redis.del(key); }
-}
-`;
-
-export const WRONG = CLIENT + blindLock();
-
-export const CORRECT = WRONG.replace(
-  'await redis.del(key);',
-  `if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, token))) console.warn('lost', key);`,
-);
+import { projectForTest, type Contents } from '../project.ts';
 
 export function setUp(files: Contents, options: Partial<ProjectOptions> = {}) {
   const { folder: root, at, write } = projectForTest(files);
