@@ -6,7 +6,7 @@ import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
 import { newConfig } from '../eslint-plugin/src/cli/init/flat.ts';
 import { wrapped } from '../eslint-plugin/src/cli/shared/terminal.ts';
-import { applyDiff } from './eslint-plugin/pages/diff.ts';
+import { applyDiff } from './eslint-plugin/rules/pages/diff.ts';
 import { LINTER, project } from './support/hosts/command-line.ts';
 import { readMarkdown } from './support/markdown.ts';
 

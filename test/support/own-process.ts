@@ -6,5 +6,5 @@
  */
 export function requireOwnProcess(): void {
   if (process.env.SHARES_PROCESS)
-    throw new Error('This file listens to process-wide events. Add it to ALONE in test/support/projects.ts.');
+    throw new Error('This file listens to process-wide events. Add it to ALONE in test/support/suites.ts.');
 }

@@ -8,7 +8,7 @@ import { listParts, membersIn } from '../../../eslint-plugin/src/frontends/parse
 import { loadVisitorKeys } from '../../../eslint-plugin/src/frontends/parse/source-code.ts';
 import { draw } from '../../../scripts/quality/draw.ts';
 import { isInShare } from '../../support/share.ts';
-import { listPrograms } from '../metamorphic/programs.ts';
+import { listPrograms } from './metamorphic/programs.ts';
 import { setUp } from '../../support/hosts/api.ts';
 
 const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, nodeRedis, tester } from '../tester.ts';
+import { ioredis, nodeRedis, tester } from './tester.ts';
 
 const blind = (line: number, suggestions?: number) => [
   { messageId: 'blindDelete', line, ...(suggestions ? { suggestions } : {}) },

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, tester } from '../tester.ts';
+import { ioredis, tester } from './tester.ts';
 
 const lock = (body: string, client = "import { redis } from './redis';"): string => `${client}
 import { randomUUID } from 'node:crypto';

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, nodeRedis, tester } from '../tester.ts';
+import { ioredis, nodeRedis, tester } from './tester.ts';
 import { inProject } from './projects.ts';
 
 const REDIS5 = inProject({ redis: '^5.1.0' });

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, tester } from '../tester.ts';
+import { ioredis, tester } from './tester.ts';
 
 const compared = (line: number, suggestions?: number) => [
   { messageId: 'compareInClient', line, ...(suggestions ? { suggestions } : {}) },

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { tester } from '../tester.ts';
+import { tester } from './tester.ts';
 import { COMPARE_AND_EXTEND, locked } from './snippets.ts';
 
 const returned = (work: string): string => `import Redlock from 'redlock';

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, tester } from '../tester.ts';
+import { ioredis, tester } from './tester.ts';
 
 tester.run('no-release-without-acquire', ruleNamed('no-release-without-acquire'), {
   valid: [

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { tester } from '../tester.ts';
+import { tester } from './tester.ts';
 import { locked } from './snippets.ts';
 
 tester.run('no-token-in-logs', ruleNamed('no-token-in-logs'), {

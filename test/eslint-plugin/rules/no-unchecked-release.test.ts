@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { tester } from '../tester.ts';
+import { tester } from './tester.ts';
 import { COMPARE_AND_DELETE } from './snippets.ts';
 
 const unchecked = (line: number) => [{ messageId: 'uncheckedRelease', line }];

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, tester } from '../tester.ts';
+import { ioredis, tester } from './tester.ts';
 import { locked } from './snippets.ts';
 
 tester.run('no-unguarded-script', ruleNamed('no-unguarded-script'), {

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, tester } from '../tester.ts';
+import { ioredis, tester } from './tester.ts';
 import { COMPARE_AND_DELETE, locked } from './snippets.ts';
 
 tester.run('prefer-runtime', ruleNamed('prefer-runtime'), {

@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, nodeRedis, tester } from '../tester.ts';
+import { ioredis, nodeRedis, tester } from './tester.ts';
 import { acquiring } from './snippets.ts';
 
 /** @param late what is asked once the time in the value is over */

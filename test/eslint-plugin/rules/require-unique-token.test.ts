@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { ioredis, nodeRedis, tester } from '../tester.ts';
+import { ioredis, nodeRedis, tester } from './tester.ts';
 import { COMPARE_AND_DELETE } from './snippets.ts';
 
 /** A lock in one function whose acquire stores `value`. */

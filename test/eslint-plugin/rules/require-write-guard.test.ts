@@ -1,5 +1,5 @@
 import { ruleNamed } from '../../support/hosts/eslint.ts';
-import { tester } from '../tester.ts';
+import { tester } from './tester.ts';
 import { locked } from './snippets.ts';
 
 tester.run('require-write-guard', ruleNamed('require-write-guard'), {
