@@ -147,7 +147,7 @@ export default [{}];`;
   const env = { NODE_OPTIONS: '--max-old-space-size=128' };
   const { code, stderr } = await lockproof(['check', '--fix'], { cwd, env });
   expect(stderr).toMatch(
-    /^lockproof: the analysis needs more than Node's heap of 128 MB.*--max-old-space-size=/,
+    /^lockproof: the analysis needs more than Node's heap of 128 MB.*--max-old-space-size=/m,
   );
   expect(code).toBe(2);
   expect(readFileSync(join(cwd, 'job0.js'), 'utf8')).toBe(WRONG);
