@@ -102,6 +102,8 @@ export interface ReceiverHost {
   readonly isMemoryStore: (receiver: Node, method: string) => boolean;
   /** True if a call runs a function of the project that can fail. Null if its callee is no such function. */
   readonly mayReject: (call: Node) => boolean | null;
+  /** True if a call runs a function of the project that handles all of its errors itself. */
+  readonly catchesEveryError: (call: Node) => boolean;
   /** True if two keys are never the same, whichever caller passes them. */
   readonly areDifferentKeys: (one: KeySource, other: KeySource) => boolean;
   /** True if the callers of a command's function pass it keys, and none that an acquire gets. Each comes with the calls that lead to it. */

@@ -54,3 +54,35 @@ describe('a finally that waits before its release', () => {
     ],
   });
 });
+
+describe('work of another file, without a finally', () => {
+  const working = (body: string): Files => {
+    const files = project('await notify(id); await free(key, token);');
+    return {
+      ...files,
+      'ship.js': `import { notify } from './mail.js'; ${files['ship.js']}`,
+      'mail.js': `import { post } from 'mailbox';\nexport async function notify(id) { ${body} }`,
+    };
+  };
+  const THROWS = /^wrong; exits refuted by throwsLocked/;
+  judgeEach({
+    'passes if it only logs its errors': [
+      working('try { await post(id); } catch (error) { console.error(error); }'),
+      'pass',
+    ],
+    'passes if it returns a flag': [
+      working('const to = id; try { await post(to); return true; } catch { return false; }'),
+      'pass',
+    ],
+    'leaks if it throws again': [working('try { await post(id); } catch (error) { throw error; }'), THROWS],
+    'leaks if it returns a promise': [
+      working('try { const sent = post(id); return sent; } catch {}'),
+      THROWS,
+    ],
+    'leaks if it parses before its try': [
+      working('const to = JSON.parse(id); try { await post(to); } catch {}'),
+      THROWS,
+    ],
+    'leaks if its catch waits': [working('try { await post(id); } catch { await post(0); }'), THROWS],
+  });
+});

@@ -128,17 +128,20 @@ const MAX_FAILING_CALLS = 4;
 /** Makes one call fail in each region of the section that has its own error handling, unless a `finally` begins with the release. */
 function judgeFailures(path: Section): Outcome[] {
   const { baselineTrace, owner, skips } = path;
-  const { program, hasThreads } = baselineTrace.context;
+  const { program, hasThreads, receivers } = baselineTrace.context;
   const isOfOtherFile = !contains(program, owner?.fn ?? program);
   if (hasThreads && isOfOtherFile) return [];
   const fallible = listFallibleCalls(path);
   const work = fallible.filter((call) => !isInCleanUp(call, path));
-  const calls = work.length > 0 || hasThreads ? work : fallible;
+  const calls = (work.length > 0 || hasThreads ? work : fallible).filter(
+    (call) =>
+      !isAlwaysReleasedAfter(siteIn(owner, locateEvent(call)), path) &&
+      !receivers.host?.catchesEveryError(call.site),
+  );
   const regions = calls.map((call) => catchAround(call.site) ?? tryAround(siteIn(owner, locateEvent(call))));
   const chosen = calls
     .filter((_, index) => regions.indexOf(regions[index]) === index)
-    .slice(0, MAX_FAILING_CALLS)
-    .filter((call) => !isAlwaysReleasedAfter(siteIn(owner, locateEvent(call)), path));
+    .slice(0, MAX_FAILING_CALLS);
   // Without its rule, a leak after a failure would be accepted, so it needs no run.
   if (skips.has('throwsLocked')) return chosen.length > 0 ? [{ basis: 'retryDelay', path }] : [];
   return chosen.flatMap((call) => judgeFailure(call, path, isOfOtherFile));

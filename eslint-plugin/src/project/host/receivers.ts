@@ -4,7 +4,7 @@ import { isLibrary, type Lineage, type Owner, type ReceiverHost } from 'lockproo
 import { propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
-import { mayReject } from '../../semantic/effects/rejections.ts';
+import { catchesEveryError, mayReject } from '../../semantic/effects/rejections.ts';
 import { isMemoryStore } from '../../semantic/redis/memory-stores.ts';
 import { declaredProperty } from '../../semantic/resolution/members.ts';
 import { isClass, membersOf } from '../../semantic/syntax/ast.ts';
@@ -54,6 +54,8 @@ export const createReceiverHost = (model: Model): ReceiverHost => ({
   },
   isMemoryStore: (receiver, method) => readsImports(receiver) && isMemoryStore(receiver, method),
   mayReject: (call) => (call.type === 'CallExpression' && readsImports(call) ? mayReject(call) : null),
+  catchesEveryError: (call) =>
+    call.type === 'CallExpression' && readsImports(call) && catchesEveryError(call),
   areDifferentKeys,
   isSentForOtherKeys,
   resemblesHelper(callee) {

@@ -3,6 +3,7 @@ import {
   ancestorsInFunction,
   contains,
   isFunction,
+  isOfType,
   rejectionHandlerOf,
   someOwnNode,
 } from 'lockproof-engine/syntax';
@@ -23,6 +24,25 @@ export function mayReject(call: CallExpression): boolean | null {
   const functions = targets.filter((node) => !!node && isFunction(node));
   if (functions.some((fn) => letsErrorOut(fn))) return true;
   return functions.length > 0 && functions.length === targets.length ? false : null;
+}
+
+/** True if the callee does all of its work in a `try` whose `catch` lets no error out. Unlike `mayReject`, this rules out any failure. */
+export function catchesEveryError(call: CallExpression): boolean {
+  const targets = valuesOf(call.callee, IMPORTS).map(({ node }) => node);
+  return targets.length > 0 && targets.every((node) => !!node && isFunction(node) && isAllInTry(node));
+}
+
+function isAllInTry(fn: FunctionNode): boolean {
+  const statements = fn.body.type === 'BlockStatement' ? fn.body.body : [];
+  const isGuarded = (node: Node): boolean => node.type === 'TryStatement' && !!node.handler;
+  const isInert = (node: Node): boolean => node.type === 'VariableDeclaration' && isPure(node);
+  return (
+    statements.some(isGuarded) &&
+    statements.every((node) => isGuarded(node) || isInert(node)) &&
+    // A returned promise rejects after its `try` has ended.
+    resultsOf(fn).every((result) => isAwaited(result) || isOfType(result, 'Literal', 'ObjectExpression')) &&
+    !letsErrorOut(fn)
+  );
 }
 
 /** True if a function throws, or waits for a call that may fail, outside of a `try` that catches the error. */
