@@ -19,6 +19,8 @@ export interface FixRequest {
   readonly caller?: Span | undefined;
   /** For a helper's finding: a call of the one lock to fix if they cannot all be fixed at once. */
   readonly fallbackCaller?: Span | undefined;
+  /** True if no later fix may edit another file, as in the editor on save. */
+  readonly singleFile?: boolean | undefined;
 }
 
 export interface FixContext {

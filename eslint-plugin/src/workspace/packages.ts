@@ -33,7 +33,7 @@ function rangeIn(manifest: JsonFile | null, name: string): string | null {
 }
 
 /** A package's installed version, or else the range that the nearest manifest declares. */
-export function findVersion(filename: Filename, name: string): string | null {
+function findVersion(filename: Filename, name: string): string | null {
   const version = findAbove(filename, `node_modules/${name}/package.json`)?.json.version;
   if (typeof version === 'string') return version;
   for (const folder of foldersAbove(filename)) {

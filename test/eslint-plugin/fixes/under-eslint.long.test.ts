@@ -18,8 +18,11 @@ import { readCase } from './golden/case-file.ts';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 
+/** One of its two releases has no fix, and the other has. */
+const ALWAYS = join('route', 'later-request-that-gets-the-owner.txtar');
+
 const cases = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.txtar') && isInShare(0.04, 'under eslint', name))
+  .filter((name) => name === ALWAYS || (name.endsWith('.txtar') && isInShare(0.04, 'under eslint', name)))
   .map((name) => [name, readFileSync(join(FOLDER, name), 'utf8')] as const)
   .filter(([, text]) => /^\S+\.[cm]?[jt]sx?:\d+ .*: (?:un)?safe /m.test(text))
   .map(([name, text]): [string, Files] => [

@@ -1,6 +1,6 @@
 /** A file is one file however its path is spelled, and a safe fix leaves no caller behind. */
 import { existsSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { ESLint } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { createProject, type Finding } from 'eslint-plugin-lockproof/project';
@@ -52,17 +52,12 @@ test.each<[string, ...Parameters<typeof createApp>]>([
   expect(listMoved()).toEqual(['bill', 'ship']);
 });
 
-test('ESLint moves both callers in a folder that it reaches through a link', async () => {
-  const { at, listMoved } = createApp('../app/lib/locks.js', { link: 'app' });
-  for (const file of ['lib/locks.js', 'bill.js', 'ship.js']) {
-    // Each new spelling of the folder starts with a new view of the disk.
-    symlinkSync(at('link'), at(basename(file, '.js')));
-    const options = { overrideConfigFile: true, baseConfig: plugin.configs.recommended, fix: true } as const;
-    await ESLint.outputFixes(
-      await new ESLint({ ...options, cwd: at(basename(file, '.js')) }).lintFiles(file),
-    );
-  }
-  expect(listMoved()).toEqual(['bill', 'ship']);
+test('ESLint sees the callers of a helper in a folder that it reaches through a link', async () => {
+  const { at } = createApp('../app/lib/locks.js', { link: 'app' });
+  const options = { overrideConfigFile: true, baseConfig: plugin.configs.recommended, fix: true } as const;
+  const [result] = await new ESLint({ ...options, cwd: at('link') }).lintFiles('lib/locks.js');
+  expect(result?.output).toBeUndefined();
+  expect(result?.messages[0]?.message).toContain('The fix spans files');
 });
 
 test('a tool that opens a project through a link gets its own spelling back', async () => {

@@ -92,7 +92,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   let hasFaithful = false;
   let inTheWay: Text | undefined;
   const refusalsByRank: (Obstacle | undefined)[] = [];
-  const { caller, fallbackCaller } = options;
+  const { caller, fallbackCaller, singleFile } = options;
   for (const [strategy, draft] of candidatesFor({ ...request, caller, fallbackCaller })) {
     if (draft instanceof Obstacle)
       publishStage('match', () => ({ strategy, reason: draft.reason, at: draft.at }));
@@ -110,7 +110,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     // A rewrite may add a finding by dropping a check, which a draft that only narrows the command keeps.
     if (hasFaithful && !(isDraft(draft) && expects(draft, 'narrows'))) continue;
     if (unsafe && !mayImprove(request, draft, unsafe.draft)) continue;
-    const result = assess({ ...request, caller: caller ?? fallbackCaller }, draft, options);
+    const result = assess({ ...request, singleFile, caller: caller ?? fallbackCaller }, draft, options);
     if (result && result !== draft)
       publishStage('verify', () =>
         result instanceof Obstacle ? result : [result.fix.kind, ...result.fix.changes.map(({ en }) => en)],

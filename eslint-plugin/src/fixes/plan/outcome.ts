@@ -24,6 +24,7 @@ import {
   unlessDeclined,
   type Caveat,
   type Draft,
+  type DraftEdit,
 } from '../draft/index.ts';
 import { spanBeforeFix, type Verifiers } from '../draft/verify.ts';
 
@@ -88,13 +89,14 @@ export function isOfPrecaution(
 
 /** A new finding fails a check that has passed with a baseline. One does not count if the next safe fix removes it. */
 export function findAddedFinding(
-  { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
+  { file, lock, singleFile }: Pick<FixRequest, 'file' | 'lock' | 'singleFile'>,
   verifiers: readonly FixVerifier[],
 ): Caveat[] {
   const mayWarn = (site: Node): boolean => {
     const old = lock && findOldRelease(site, file, lock);
     const inHolders = old && catchObstacle(() => warnInHolders(old, file, lock));
-    if (inHolders) return isDraft(inHolders);
+    const isInReach = ({ path = file.path }: DraftEdit): boolean => !singleFile || path === file.path;
+    if (inHolders) return isDraft(inHolders) && inHolders.edits.every(isInReach);
     const offset = Math.ceil(site.range[0]);
     // The lock does not list a script that only runs once it gets a token.
     const commands = spanBeforeFix(site)?.path === file.path ? file.facts().commands : [];
