@@ -1,6 +1,6 @@
 /**
  * The editor gives no all-clear without a check, and no unsafe fix without its reason. The tests share one window, which stays in
- * Restricted Mode until the last one.
+ * Restricted Mode until a test trusts the workspace.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -99,45 +99,6 @@ it('offers "Not a lock" for a lone acquire, in an untitled file and in a saved o
   await dismiss();
 });
 
-it('calls an unsafe fix unsafe in the menu, the hover, the race and the preview', async () => {
-  const sweeper = createProject();
-  onTestFinished(sweeper.remove);
-  for (const [name, text] of Object.entries(TESTED_LOCK)) sweeper.write(name, text);
-  const openSweep = () => workbench.openFile(join(sweeper.folder, 'sweep.js'));
-  const discardPreview = async (): Promise<void> => {
-    const preview = page.locator('.bulk-edit-panel');
-    await workbench.waitForNotification(UNSAFE);
-    await preview.locator('.monaco-list-row', { hasText: 'sweep.js' }).first().waitFor();
-    await workbench.saveArtifact('unsafe-preview');
-    await preview.getByRole('button', { name: 'Discard' }).click();
-    await preview.waitFor({ state: 'hidden' });
-    await workbench.runCommand('Notifications: Clear All Notifications');
-    await workbench.runCommand('View: Focus First Editor Group');
-    await openSweep();
-  };
-  await openSweep();
-  await workbench.waitForSquiggle('error');
-  const titles = await workbench.openQuickFixes(8, 18);
-  await workbench.saveArtifact('unsafe-menu');
-  expect(titles.find((title) => title.includes('Add the lockproof runtime'))).toMatch(UNSAFE);
-  await workbench.pickQuickFix(titles.find((title) => title.startsWith('Unsafe: ')) ?? 'the unsafe fix');
-  await discardPreview();
-
-  // A hover does not wait long for its plan, which a busy machine may finish only for a later one.
-  const hover = await poll('the reason in the hover', async () => {
-    await page.keyboard.press('Escape');
-    const opened = await workbench.openHover(8, 18);
-    return UNSAFE.test(await opened.innerText()) && opened;
-  });
-  await workbench.saveArtifact('unsafe-hover');
-  await hover.getByText('Show the race').click();
-  await workbench.webview.locator('.action', { hasText: UNSAFE }).waitFor();
-  await workbench.saveArtifact('unsafe-race');
-  await workbench.webview.getByRole('link', { name: 'Fix', exact: true }).click();
-  await discardPreview();
-  expect(sweeper.read('sweep.js')).toBe(TESTED_LOCK['sweep.js']);
-});
-
 it('checks on save only, but leaves no finding on the lines that a fix has written', async () => {
   await openStock();
   configure({ 'lockproof.run': 'onSave', 'lockproof.rules': { 'lockproof/no-blind-release': 1 } });
@@ -194,4 +155,44 @@ it("runs the workspace's ESLint configuration and Prettier once it is trusted", 
   await workbench.waitForSquiggle('error');
   await applyFirstFix(15, 11);
   expect(listToolsThatRan()).toEqual(['eslint', 'prettier']);
+});
+
+// This needs the trust of the test above: in Restricted Mode, VS Code 1.151 asks for it before it follows the race's link to a command.
+it('calls an unsafe fix unsafe in the menu, the hover, the race and the preview', async () => {
+  const sweeper = createProject();
+  onTestFinished(sweeper.remove);
+  for (const [name, text] of Object.entries(TESTED_LOCK)) sweeper.write(name, text);
+  const openSweep = () => workbench.openFile(join(sweeper.folder, 'sweep.js'));
+  const discardPreview = async (): Promise<void> => {
+    const preview = page.locator('.bulk-edit-panel');
+    await workbench.waitForNotification(UNSAFE);
+    await preview.locator('.monaco-list-row', { hasText: 'sweep.js' }).first().waitFor();
+    await workbench.saveArtifact('unsafe-preview');
+    await preview.getByRole('button', { name: 'Discard' }).click();
+    await preview.waitFor({ state: 'hidden' });
+    await workbench.runCommand('Notifications: Clear All Notifications');
+    await workbench.runCommand('View: Focus First Editor Group');
+    await openSweep();
+  };
+  await openSweep();
+  await workbench.waitForSquiggle('error');
+  const titles = await workbench.openQuickFixes(8, 18);
+  await workbench.saveArtifact('unsafe-menu');
+  expect(titles.find((title) => title.includes('Add the lockproof runtime'))).toMatch(UNSAFE);
+  await workbench.pickQuickFix(titles.find((title) => title.startsWith('Unsafe: ')) ?? 'the unsafe fix');
+  await discardPreview();
+
+  // A hover does not wait long for its plan, which a busy machine may finish only for a later one.
+  const hover = await poll('the reason in the hover', async () => {
+    await page.keyboard.press('Escape');
+    const opened = await workbench.openHover(8, 18);
+    return UNSAFE.test(await opened.innerText()) && opened;
+  });
+  await workbench.saveArtifact('unsafe-hover');
+  await hover.getByText('Show the race').click();
+  await workbench.webview.locator('.action', { hasText: UNSAFE }).waitFor();
+  await workbench.saveArtifact('unsafe-race');
+  await workbench.webview.getByRole('link', { name: 'Fix', exact: true }).click();
+  await discardPreview();
+  expect(sweeper.read('sweep.js')).toBe(TESTED_LOCK['sweep.js']);
 });
