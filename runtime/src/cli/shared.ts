@@ -20,12 +20,7 @@ export { relativePath } from '../../../eslint-plugin/src/cli/shared/paths.ts';
 export { runProcess } from '../../../eslint-plugin/src/cli/shared/process.ts';
 export { findPackage, installing } from '../../../eslint-plugin/src/cli/shared/project.ts';
 export { reportErrors, runCommand } from '../../../eslint-plugin/src/cli/shared/run.ts';
-export {
-  rowsOf,
-  singleLine,
-  wrapped,
-  type Terminal,
-} from '../../../eslint-plugin/src/cli/shared/terminal.ts';
+export { rowsOf, singleLine, wrapped } from '../../../eslint-plugin/src/cli/shared/terminal.ts';
 export { catalog as COMMON_CATALOG } from '../../../eslint-plugin/src/cli/shared/texts.ts';
 export { writeFiles, writeOutput } from '../../../eslint-plugin/src/cli/shared/write-files.ts';
 export { localize, message, type Localized } from '../../../eslint-plugin/src/support/text.ts';
