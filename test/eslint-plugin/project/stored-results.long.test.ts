@@ -260,8 +260,10 @@ test('an edit of another function in a module that the work calls repeats no run
 
 test('a fix follows the tests that load its file, and the engines of its own package', async () => {
   const double = "vi.mock('ioredis', () => ({ Redis: vi.fn(() => ({ set: vi.fn(), del: vi.fn() })) }));";
+  // `engines` decides whether a fix may import the runtime.
+  const manifest = { dependencies: { lockproof: '*' } };
   const { write, run, runCold, listAnalysed } = setUpCached({
-    'package.json': '{}',
+    'package.json': JSON.stringify(manifest),
     'a/package.json': '{ "name": "a" }',
     'a/other.js': "import { PREFIX } from '../keys.js';",
     'keys.js': "export const PREFIX = 'quay:';",
@@ -274,7 +276,7 @@ test('a fix follows the tests that load its file, and the engines of its own pac
   expect(await listAnalysed()).toEqual([]);
   for (const [name, text] of [
     ['a/other.js', "import { load } from '../dock.js';\nload(7, work);"],
-    ['package.json', '{ "engines": { "node": ">=12" } }'],
+    ['package.json', JSON.stringify({ ...manifest, engines: { node: '>=12' } })],
   ] as const) {
     write(name, text);
     const cached = await run();
