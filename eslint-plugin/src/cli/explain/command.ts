@@ -19,7 +19,7 @@ const BUILD_FILES: readonly (readonly [LanguageId, ...string[]])[] = [
   ['typescript', 'package.json'],
 ];
 
-export const command = defineCommand({}, async (call) => {
+export const command = defineCommand({}, (call) => {
   const { paths, terminal, texts } = call;
   limitArguments(call, 2);
   const [ruleArgument, languageArgument] = paths;

@@ -52,13 +52,16 @@ export interface Call<Texts = CommonTexts, O extends Options = Options> extends 
 
 export interface Command<Texts> {
   readonly options: Options;
-  run(call: Call<Texts>): Promise<Exit>;
+  run(call: Call<Texts>): Exit | Promise<Exit>;
 }
 
 /** Returns the `defineCommand` of one package. Its `run` receives the parsed values of `options`. */
 export const commandDefiner =
   <Texts>() =>
-  <const O extends Options>(options: O, run: (call: Call<Texts, O>) => Promise<Exit>): Command<Texts> => ({
+  <const O extends Options>(
+    options: O,
+    run: (call: Call<Texts, O>) => Exit | Promise<Exit>,
+  ): Command<Texts> => ({
     options,
     run,
   });
