@@ -245,10 +245,11 @@ const OWN_REPORT = /"lockproof\/(?:no|require)-/;
 const askKeyInData = stored('key in data', ({ workspace }: Model, from: string, pattern: string): Span[] => {
   const parts = pattern.split('*').filter(isDistinctive);
   if (parts.length === 0) return [];
-  const whole = parts.map((part) => RegExp.escape(part)).join('\\S*');
+  const spell = (texts: readonly string[]): string => texts.map((part) => RegExp.escape(part)).join('\\S*');
+  const withoutSeparator = parts.with(-1, parts.at(-1)?.replace(/\W$/, '') ?? '');
   // A single word is common, so it needs its separator, and must not be the name of a YAML field.
   const text =
-    wordsOf(pattern).length > 1 ? `${whole.replace(/\\?\W$/, '')}(?![\\w-])` : `${whole}(?=[%{$<'"])`;
+    wordsOf(pattern).length > 1 ? `${spell(withoutSeparator)}(?![\\w-])` : `${spell(parts)}(?=[%{$<'"])`;
   const spelling = new RegExp(`(?<![\\w/-])${text}`);
   return workspace
     .listDataFiles(from)
