@@ -201,7 +201,7 @@ it('escapes markup in code', () => {
     },
   );
   expect(page).toContain('<code>`&lt;script&gt;`</code>');
-  expect(page).not.toMatch(/<script|<b>`/);
+  expect(page.match(/<script.*|<b>`/g)).toEqual(['<script nonce="1">']);
 });
 
 it('shows the refused release alone, with its reply, where the fix writes more code around it', async () => {

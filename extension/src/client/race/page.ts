@@ -14,7 +14,7 @@ export interface PageContent {
 
 interface PageParts {
   readonly language: string;
-  /** Allows the page's style sheet under its content security policy. */
+  /** Allows the page's style sheet and script under its content security policy. */
   readonly nonce: string;
   readonly title: string;
   readonly texts: {
@@ -27,7 +27,18 @@ interface PageParts {
   readonly linkTo: (uri: string, range: NonNullable<RaceStep['range']>) => { label: string; href: string };
 }
 
-/** The page has no scripts and loads nothing; its links are editor commands. */
+/** Sends the address of a clicked link to the panel. In Restricted Mode, VS Code would ask for trust before it followed one. */
+const SCRIPT = `
+const editor = acquireVsCodeApi();
+addEventListener('click', (event) => {
+  const link = event.target.closest('a');
+  if (!link) return;
+  event.preventDefault();
+  event.stopPropagation();
+  editor.postMessage(link.getAttribute('href'));
+}, true);`;
+
+/** The page loads nothing; its links are editor commands. */
 export function renderPage(
   { heading, summary, steps, action, repair }: PageContent,
   parts: PageParts,
@@ -41,9 +52,10 @@ export function renderPage(
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'nonce-${nonce}'">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'">
 <title>${escape(title)}</title>
 <style nonce="${nonce}">${STYLE}${REPAIR_STYLE}</style>
+<script nonce="${nonce}">${SCRIPT}</script>
 </head>
 <body>
 <main${sections.length > 1 ? ' class="wide"' : ''}>

@@ -46,6 +46,12 @@ const OPEN_RULE = `${LOCKPROOF}.openRulePage`;
 const PAUSE_MS = 300;
 const COPIED_MS = 3_000;
 
+async function followLink(href: string): Promise<void> {
+  const { path: command, query } = Uri.parse(href);
+  if ([OPEN_STEP, FIX_FINDING, COPY_CODE, OPEN_RULE].includes(command))
+    await commands.executeCommand(command, ...(JSON.parse(query) as unknown[]));
+}
+
 interface Shown {
   readonly panel: WebviewPanel;
   readonly params: FindingParams;
@@ -154,8 +160,9 @@ export class RacePanel implements Disposable {
       `${LOCKPROOF}.race`,
       'Lockproof',
       { viewColumn: ViewColumn.Beside, preserveFocus: true },
-      { enableCommandUris: [OPEN_STEP, FIX_FINDING, COPY_CODE, OPEN_RULE], localResourceRoots: [] },
+      { enableScripts: true, localResourceRoots: [] },
     );
+    panel.webview.onDidReceiveMessage(followLink);
     panel.onDidDispose(() => {
       this.#shown = undefined;
       this.#planning?.cancel();
