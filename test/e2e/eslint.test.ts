@@ -35,7 +35,6 @@ it('shows no finding twice, and none in a file that ESLint ignores', async () =>
 
 describe('saving beside another provider of source.fixAll, whose edits move lines', () => {
   const project = createProject(['eslint', '@typescript-eslint/parser']);
-  const padded = `\n\n\n${wrongLock}`;
   let workbench: Workbench;
   afterAll(project.remove);
   beforeAll(async () => {
@@ -65,14 +64,16 @@ describe('saving beside another provider of source.fixAll, whose edits move line
       const name = `${first.replace(' ', '-')}-${index}.ts`;
       const onSave = Object.fromEntries(kinds.map((kind) => [kind, 'explicit']));
       project.write('.vscode/settings.json', JSON.stringify({ 'editor.codeActionsOnSave': onSave }));
-      project.write(name, padded);
+      // A save fixes no lock whose key is wrong in another file too.
+      const withOwnKey = (text: string): string => text.replace('order:', `${name.toLowerCase()}:`);
+      project.write(name, `\n\n\n${withOwnKey(wrongLock)}`);
       await workbench.openFile(name);
       await workbench.waitForProblems('lockproof', FOUND);
       await workbench.saveUntil(`the result of ${kinds.join()}`, () => {
         const saved = project.read(name);
         // VS Code truncates the file before it writes.
-        if (saved !== '') expect([wrongLock, repairedLock]).toContain(saved.trimStart());
-        return saved === expected;
+        if (saved !== '') expect([wrongLock, repairedLock].map(withOwnKey)).toContain(saved.trimStart());
+        return saved === withOwnKey(expected);
       });
       await workbench.closeFile();
     }
