@@ -40,6 +40,10 @@ interface Planned {
 const isAboutOwnership = (messageId: string): boolean =>
   hasTrait(messageId, 'ofCommand') || isTokenDefect(messageId);
 
+/** A renewal changes only its own request, and is only ever suggested, so the other requests on the key do not matter. */
+const isAboutRenewal = (messageId: string): boolean =>
+  messageId === 'unrenewedLease' || messageId === 'uncheckedWrite';
+
 /** True if the safe fix of another finding of the lock settles this one too. Otherwise this one may have a better fix of its own. */
 function answers({ messageId, best }: Planned, { file, node, messageId: asked }: FixRequest): boolean {
   if (best?.kind !== 'safe') return false;
@@ -60,7 +64,7 @@ export function createOffers(file: OpenFile): (request: FixRequest) => Offer {
   return (request) => {
     const { lock, messageId } = request;
     if (file.settings.fixes === 'none') return {};
-    if (lock && mayHaveFix(request) && isShared(lock))
+    if (lock && mayHaveFix(request) && !isAboutRenewal(messageId) && isShared(lock))
       return { spansFiles: true, advice: adviseCommand(file, adviseOnRefusal('spansFiles')) };
     const earlier = lock ? plansOf(lock) : [];
     const known = earlier.find((plan) => answers(plan, request));
