@@ -1,7 +1,9 @@
 /** The shop whose lock one function acquires and another releases. */
 import { execFile } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { startRedisServer } from 'lockproof/testing';
+import { unpacked } from '../../../scripts/npm-package.mjs';
 import type { Project } from '../../support/project.ts';
 
 /** Moves the function that releases the lock to a file of its own, `src/unlock.ts`. */
@@ -16,6 +18,8 @@ export function splitLocks(shop: Project): void {
  * @throws with the failing tool's output
  */
 export async function tryShop({ folder }: Project): Promise<void> {
+  // Its imports end in `.js`, so the race needs the loader that such a project has.
+  symlinkSync(await unpacked('tsx@4.23.18'), `${folder}/node_modules/tsx`);
   const redis = await startRedisServer();
   const run = (script: string, ...args: string[]) =>
     promisify(execFile)(process.execPath, [`${folder}/node_modules/${script}`, ...args], {
