@@ -8,7 +8,7 @@ import { MUTEX, mutexCaller } from '../../extension/support/samples.ts';
 import { check } from '../../support/hosts/command-line.ts';
 import { recordWork, sumWork } from '../../support/work.ts';
 import { setUp } from '../../support/hosts/api.ts';
-import { WRONG } from '../project/samples.ts';
+import { CORRECT, WRONG } from '../project/samples.ts';
 
 const FILES = { 'backup.js': mutexCaller('backup'), 'mutex.js': MUTEX, 'sweep.js': mutexCaller('sweep') };
 
@@ -49,8 +49,10 @@ test('an idle ESLint drops its analyses, and then gives the same messages', asyn
     setTimeout.mockRestore();
     syncBuiltinESMExports();
   });
-  const { lint } = setUpLinter({ 'dock.js': WRONG });
+  // A safe fix would be tried on the text at each lint, and the fix of this leak is only suggested.
+  const { lint } = setUpLinter({ 'dock.js': CORRECT.replace(/try \{(.*)\} finally/, '$1') });
   const messages = lint('dock.js');
+  expect(messages).toMatchObject([{ messageId: 'throwsLocked' }]);
   const lintAgain = () =>
     countAnalysisSteps(() => {
       expect(lint('dock.js')).toEqual(messages);
