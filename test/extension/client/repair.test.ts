@@ -115,7 +115,8 @@ it('keeps code as text, and copies it unchanged', () => {
     { ...step, places: [place(2)] },
     { ...step, places: [], header: '', isAlternative: true },
   ]);
-  expect(page).not.toMatch(/<\/?(?:script|img)/);
+  // The page's own script is in its head.
+  expect(page.slice(page.indexOf('<body>'))).not.toMatch(/<\/?(?:script|img)/);
   expect(page).toContain('<pre><code>&lt;/script&gt;&lt;img src=x onerror=&quot;alert(1)&quot;&gt;</code>');
   expect(page.match(/<li>/g)).toHaveLength(1);
   const copied = Array.from(page.matchAll(/"command:copy\?([^"]*)"/g), ([, args = '']) => args);
