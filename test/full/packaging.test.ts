@@ -241,7 +241,10 @@ describe.each(['eslint@9', 'eslint@10'])('many files with %s', (version) => {
     await findings(['--cache']);
     expect((await findings(['--cache'])).linted).toEqual([]);
     const installed = join(path, 'node_modules/eslint-plugin-lockproof');
-    for (const file of ['package.json', 'dist/plugin.js']) {
+    const hasVersion = (file: string): boolean =>
+      file.endsWith('.js') && /VERSION\d* ?= ?"\d/.test(readFileSync(join(installed, file), 'utf8'));
+    const bundles = readdirSync(join(installed, 'dist')).map((name) => `dist/${name}`);
+    for (const file of ['package.json', ...bundles.filter(hasVersion)]) {
       const text = readFileSync(join(installed, file), 'utf8');
       const newer = text.replace(
         /(["']?version["']?: |VERSION\d* ?= ?)(["'])\d+\.\d+\.\d+\2/i,
@@ -300,7 +303,8 @@ export default [{ ...lockproof.configs.all, files: ['**/*.{ts,mjs,cjs,js}'], lan
 test.each([
   ['eslint-plugin', ['publint']],
   ['runtime', ['publint']],
-  ['eslint-plugin', ['attw', '--pack', '.', '--profile', 'esm-only']],
+  // Only the runtime's program imports `cli`, so it has no declarations.
+  ['eslint-plugin', ['attw', '--pack', '.', '--profile', 'esm-only', '--exclude-entrypoints', 'cli']],
   // Also what `moduleResolution: node` finds of the parts of the package.
   ['runtime', ['attw', '--pack', '.', '--profile', 'strict']],
 ])('%s passes %j', async (name, [tool = '', ...args]) => {
