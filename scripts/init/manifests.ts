@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { intersects, validRange } from 'semver';
+import type { TextChange } from '../../eslint-plugin/src/api/index.ts';
 import { readEslintVersion } from '../../eslint-plugin/src/cli/eslint.ts';
-import type { TextChange } from '../../eslint-plugin/src/cli/init/edits.ts';
 import { hasLintSetup, listEslintConfigs, listFolders } from '../../eslint-plugin/src/cli/init/linters.ts';
 import { isPublished, manifestFor, readSpec, RUNTIME } from '../../eslint-plugin/src/cli/shared/manifest.ts';
 import { addRuntime, setDependency } from '../../eslint-plugin/src/cli/edit-manifest.ts';

@@ -14,7 +14,7 @@ export { annotationFor, type Annotation } from '../semantic/syntax/annotations.t
 export { findCacheFolder } from '../workspace/cache-file.ts';
 export { canonicalPath } from '../workspace/canonical-path.ts';
 export { mapRange } from '../fixes/draft/apply.ts';
-export { formatChange } from '../fixes/format.ts';
+export { formatChange, type TextChange } from '../fixes/format.ts';
 export { CONFIG_FILE } from '../workspace/config.ts';
 export { buildConfigSchema, validateSettings } from '../rules/config-schema.ts';
 export { isRenamed } from './baseline/callers.ts';

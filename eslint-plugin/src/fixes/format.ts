@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { attempt } from '../workspace/errors.ts';
 import { foldersAbove, join, namesIn, realPath } from '../workspace/files.ts';
 import { isObject, jsonAt } from '../workspace/json.ts';
-import type { Edit, FileChange } from './result.ts';
+import type { Edit } from './result.ts';
 
 interface Options {
   readonly filepath?: string;
@@ -26,22 +26,29 @@ interface Prettier {
 
 type Format = (text: string) => string | Promise<string>;
 
-/** Returns the change as it is unless the file was formatted before, so that no line changes which the fix has not touched. */
-export async function formatChange(change: FileChange): Promise<FileChange> {
-  const { path, before } = change;
+export interface TextChange {
+  readonly path: string;
+  /** Null for a new file. */
+  readonly before: string | null;
+  readonly after: string;
+}
+
+/** Returns the new text as it is unless the file was formatted before, so that no line changes which the fix has not touched. */
+export async function formatChange(change: TextChange): Promise<string> {
+  const before = change.before ?? '';
   for (const load of FORMATTERS) {
     try {
-      const format = await load(path);
+      const format = await load(change.path);
       if (!format) continue;
       const after = await format(change.after);
       if (after === change.after) break;
       if ((await format(before)) === before)
-        return { path, before, after, edits: [editBetween(before, after)] };
+        return after;
     } catch {
       // The formatter or one of its plugins is not installed, or has no parser for the file. The fix is right without it.
     }
   }
-  return change;
+  return change.after;
 }
 
 const FORMATTERS: readonly ((path: string) => Format | null | Promise<Format | null>)[] = [

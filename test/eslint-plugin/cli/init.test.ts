@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { apply, listChangedLines } from '../../../eslint-plugin/src/cli/init/edits.ts';
 import { addToEslintrc } from '../../../eslint-plugin/src/cli/init/eslintrc.ts';
 import { addToFlat } from '../../../eslint-plugin/src/cli/init/flat.ts';
-import { exported, type Node } from '../../../eslint-plugin/src/cli/init/syntax.ts';
+import { exported } from '../../../eslint-plugin/src/cli/init/syntax.ts';
 import { lockproof, lockproofHere, project } from '../../support/hosts/command-line.ts';
 
 const PACKAGES = ['eslint', 'eslint-plugin-lockproof', '@typescript-eslint/parser', 'typescript'];
@@ -18,7 +18,7 @@ const WRONG = `export async function run(redis, work) {
 }
 `;
 
-const parseBody = (text: string): Node[] => parse('config.js', text).body as unknown as Node[];
+const parseBody = (text: string) => parse('config.js', text).body;
 
 describe('an eslint.config file', () => {
   const changeOf = (text: string): string[] | null => {

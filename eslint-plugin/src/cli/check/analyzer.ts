@@ -12,6 +12,7 @@ import {
   type Project,
   type Rewrite,
 } from '../../api/index.ts';
+import { getOrInsert } from '../../support/groups.ts';
 import type { Text } from '../../support/text.ts';
 import { findRuntimeSpec, manifestFor } from '../shared/manifest.ts';
 import { ancestorsOf } from '../shared/paths.ts';
@@ -115,14 +116,11 @@ export class Analyzer {
 
   #isRuntimeInstallable(path: string): boolean {
     const folder = dirname(path);
-    let isInstallable = this.#canAddRuntime.get(folder);
-    if (isInstallable === undefined) {
+    return getOrInsert(this.#canAddRuntime, folder, () => {
       const manifest = existsSync(`${folder}/package.json`) ? manifestFor(path) : null;
-      isInstallable = manifest
+      return manifest
         ? findRuntimeSpec(manifest) !== null
         : folder !== path && this.#isRuntimeInstallable(folder);
-      this.#canAddRuntime.set(folder, isInstallable);
-    }
-    return isInstallable;
+      });
   }
 }

@@ -12,6 +12,7 @@ import {
   type Outdated,
   type pruneBaseline,
 } from '../../api/index.ts';
+import { distinct } from '../../support/groups.ts';
 import { readOrNull, relativePath } from '../shared/paths.ts';
 import type { FileWrite } from '../shared/replace-files.ts';
 import { analyzeRecordedFiles, listRecords } from './baseline-scope.ts';
@@ -41,7 +42,7 @@ function findConfiguredBaseline(
     const baseline = project.baselineOf(path);
     return baseline ? { baseline, path } : [];
   });
-  const baselines = [...Map.groupBy(named, ({ baseline }) => baseline.file).values()].map(([first]) => first);
+  const baselines = distinct(named, ({ baseline }) => baseline.file);
   if (baselines.length === 0) return null;
   return {
     files: baselines.map(({ baseline }) => relativePath(baseline.file)),
@@ -180,7 +181,7 @@ export async function planRecording(
 /** A baseline is committed, so the project's Prettier or Biome checks it too. */
 export async function planFormatted(file: string, text: string, { options }: RunContext): Promise<FileWrite> {
   const [path, before] = [resolve(file), readOrNull(file)];
-  const change = { path, before: before?.toString() ?? '', after: text, edits: [] };
-  const { after } = options.trustsProject ? await formatChange(change) : change;
+  const change = { path, before: before?.toString() ?? null, after: text };
+  const after = options.trustsProject ? await formatChange(change) : text;
   return { path, before, after: Buffer.from(after) };
 }

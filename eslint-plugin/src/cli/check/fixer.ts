@@ -46,8 +46,7 @@ export async function fixInMemory({ files, isExcluded }: Selection, context: Run
 /** Runs the project's Prettier on each fixed file that it had formatted. */
 async function formatChanges(changes: Map<string, TextPair>, { analyzer }: RunContext): Promise<void> {
   for (const [path, { before, after: unformatted }] of changes) {
-    const edits = [{ range: [0, before.length] as const, text: unformatted }];
-    const { after } = await formatChange({ path, before, after: unformatted, edits });
+    const after = await formatChange({ path, before, after: unformatted });
     if (after === unformatted) continue;
     changes.set(path, { before, after });
     analyzer.project.setText(path, after);

@@ -2,10 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseTree } from 'jsonc-parser';
-import { CONFIG_FILE } from '../../api/index.ts';
+import { CONFIG_FILE, type TextChange } from '../../api/index.ts';
 import type { Run } from '../check/run.ts';
 import { ancestorsOf, relativePath } from '../shared/paths.ts';
-import type { TextChange } from './edits.ts';
 import { findSchema } from './plan.ts';
 
 export const BASELINE_FILE = 'lockproof-baseline.json';

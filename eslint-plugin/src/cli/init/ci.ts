@@ -1,5 +1,5 @@
 /** The last steps of `init --ci`: it offers a baseline of the findings that are left, and a job that fails on new ones. */
-import { readBaseline } from '../../api/index.ts';
+import { formatChange, readBaseline, type TextChange } from '../../api/index.ts';
 import { planRecording } from '../check/baseline.ts';
 import type { Run } from '../check/run.ts';
 import { formatCommand } from '../shared/invocation.ts';
@@ -7,8 +7,7 @@ import { relativePath } from '../shared/paths.ts';
 import type { FileWrite } from '../shared/replace-files.ts';
 import { writeFiles } from '../shared/write-files.ts';
 import { BASELINE_FILE, planBaselineKeys } from './baseline.ts';
-import { showChanges, toFileWrite, type TextChange } from './edits.ts';
-import { formatText } from './format.ts';
+import { showChanges, toFileWrite } from './edits.ts';
 import { planJobs } from './jobs.ts';
 
 export interface CiSetup {
@@ -27,7 +26,7 @@ export async function setUpCi(run: Run, isConfirmed: boolean): Promise<CiSetup> 
   const offer = async (drafts: readonly TextChange[], question: string): Promise<FileWrite[]> => {
     if (drafts.length === 0) return [];
     const changes = await Promise.all(
-      drafts.map(async (draft) => ({ ...draft, after: await formatText(draft) })),
+      drafts.map(async (draft) => ({ ...draft, after: await formatChange(draft) })),
     );
     terminal.say();
     showChanges(changes, terminal);

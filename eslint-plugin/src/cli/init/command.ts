@@ -1,5 +1,6 @@
 /** `lockproof init`: configures the rules, makes the runtime a production dependency, and runs the first check. */
 import { dirname, resolve } from 'node:path';
+import { formatChange } from '../../api/index.ts';
 import { Discovery } from '../check/discover.ts';
 import { planRuntime, type RuntimePlan } from '../check/add-runtime.ts';
 import { formatRerun } from '../check/formats/hints.ts';
@@ -21,7 +22,6 @@ import { writeFiles } from '../shared/write-files.ts';
 import { NO_CI_SETUP, setUpCi } from './ci.ts';
 import { showChanges } from './edits.ts';
 import { checkTarballs, listFollowUps } from './follow-ups.ts';
-import { formatText } from './format.ts';
 import { findNodeVersion } from './job-node.ts';
 import { planJobs } from './jobs.ts';
 import { planConfig, planOwnConfig, type ConfigPlan } from './plan.ts';
@@ -85,7 +85,7 @@ async function choosePlan(call: Call<typeof FLAGS>, sources: readonly string[]):
   const { after } = plan;
   return after === null || after === plan.before
     ? plan
-    : { ...plan, after: await formatText({ ...plan, after }) };
+    : { ...plan, after: await formatChange({ ...plan, after }) };
 }
 
 /** A configuration above this folder also covers other packages, whose findings this folder's baseline does not accept. */

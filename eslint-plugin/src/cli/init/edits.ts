@@ -1,19 +1,12 @@
 /** Text edits, and their preview. */
 import { isUtf8 } from 'node:buffer';
-import type { Edit } from '../../api/index.ts';
+import type { Edit, TextChange } from '../../api/index.ts';
 import { Problem } from '../shared/command.ts';
 import { hunksBetween } from '../lines.ts';
 import { readOrNull, relativePath } from '../shared/paths.ts';
 import type { FileWrite } from '../shared/replace-files.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import type { Texts } from '../texts.ts';
-
-export interface TextChange {
-  readonly path: string;
-  /** Null for a new file. */
-  readonly before: string | null;
-  readonly after: string;
-}
 
 /** @throws Problem if the file is not UTF-8, because its text has then lost the other bytes */
 export function toFileWrite({ path, before, after }: TextChange, texts: Texts): FileWrite {

@@ -1,6 +1,7 @@
 /** Adds the rules to an `eslint.config` file. */
 import type { Edit } from '../../api/index.ts';
-import { append, exported, type Node } from './syntax.ts';
+import type { Node } from '../../support/types.ts';
+import { append, exported } from './syntax.ts';
 
 const entryOf = (name: string): string => `lockproof.configs.${name}`;
 
@@ -21,15 +22,15 @@ export function addToFlat(
 }
 
 function addTo(config: Node, text: string, entry: string): Edit[] | null {
-  const { type, range, elements, arguments: args } = config;
-  if (type === 'ArrayExpression') return [append(text, range, elements as Node[], entry)];
+  const { type, range } = config;
+  if (type === 'ArrayExpression') return [append(text, range, config.elements, entry)];
   if (type === 'ObjectExpression') return [{ range, text: `[${text.slice(...range)}, ${entry}]` }];
   if (type !== 'CallExpression') return null;
   // Covers `defineConfig([…])`, `tseslint.config(…)`, and presets that take configurations after their options.
-  const [first, second] = args as Node[];
+  const [first, second] = config.arguments;
   return first?.type === 'ArrayExpression' && !second
     ? addTo(first, text, entry)
-    : [append(text, range, args as Node[], entry)];
+    : [append(text, range, config.arguments, entry)];
 }
 
 /** Inserts the import after the existing ones, with their quotes and semicolons. */
@@ -42,7 +43,9 @@ function addImport(text: string, body: readonly Node[], plugin: string): Edit {
   const name = `${quote}${plugin}${quote}`;
   const line = isModule ? `import lockproof from ${name}${end}` : `const lockproof = require(${name})${end}`;
   if (last) return { range: [last.range[1], last.range[1]], text: `\n${line}` };
-  const first = body.find(({ directive }) => directive === undefined);
+  const first = body.find(
+    (statement) => statement.type !== 'ExpressionStatement' || statement.directive === undefined,
+  );
   const at = first?.range[0] ?? 0;
   return { range: [at, at], text: `${line}\n` };
 }

@@ -1,6 +1,7 @@
 /** Reads what a new job has to fit in a GitLab pipeline: https://docs.gitlab.com/ci/yaml/ */
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
+import { isObject } from '../../workspace/json.ts';
 import { tryOrNull } from '../shared/errors.ts';
 import { readOrEmpty } from '../shared/paths.ts';
 
@@ -25,8 +26,7 @@ const EDGE_STAGES = ['.pre', '.post'];
 /** GitLab's own limits for `extends` and `!reference` are about this. */
 const MAX_NESTING = 10;
 
-const asMapping = (value: unknown): Mapping =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Mapping) : {};
+const asMapping = (value: unknown): Mapping => (isObject(value) ? value : {});
 const asList = (value: unknown): unknown[] => [value ?? []].flat(MAX_NESTING);
 
 /** `!reference [.job, rules]` becomes a mapping, so that it is not taken for a nested list. */
@@ -85,7 +85,7 @@ function readWithIncludes(
 function mergeDeeply(base: Mapping, over: Mapping): Mapping {
   const merged = Object.entries(over).map(([key, value]): [string, unknown] => [
     key,
-    asMapping(value) === value ? mergeDeeply(asMapping(base[key]), asMapping(value)) : value,
+    isObject(value) ? mergeDeeply(asMapping(base[key]), value) : value,
   ]);
   return { ...base, ...Object.fromEntries(merged) };
 }

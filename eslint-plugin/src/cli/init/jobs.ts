@@ -1,10 +1,10 @@
 /** Plans the CI job that runs `lockproof check`, for a repository on GitHub or GitLab. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { TextChange } from '../../api/index.ts';
 import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../shared/paths.ts';
 import { runningLockproof } from '../shared/project.ts';
 import { findInstallRoot } from '../workspaces.ts';
-import type { TextChange } from './edits.ts';
 import { readPipeline, type Pipeline } from './gitlab-pipeline.ts';
 import { findEnginesOverride, listInstallCommands } from './job-install.ts';
 import { findNodeVersion, type NodeVersion } from './job-node.ts';

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { CONFIG_FILE, parse, type Edit } from '../../api/index.ts';
+import { propertyValue } from '../../semantic/syntax/ast.ts';
 import { NAME as PLUGIN } from '../../support/version.ts';
 import { tryOrNull } from '../shared/errors.ts';
 import { createEslint, findEslintConfig, readsEslintrc, type ConfigKind } from '../eslint.ts';
@@ -9,11 +10,11 @@ import { ancestorsOf, findRepository, readOrEmpty } from '../shared/paths.ts';
 import { findPackage } from '../shared/project.ts';
 import { findInstallRoot } from '../workspaces.ts';
 import { apply } from './edits.ts';
-import { addToEslintrc, propertyOf } from './eslintrc.ts';
+import { addToEslintrc } from './eslintrc.ts';
 import { addToFlat, newConfig } from './flat.ts';
 import { hasLintSetup } from './linters.ts';
 import { readOtherRules } from './other-rules.ts';
-import { exported, type Node } from './syntax.ts';
+import { exported } from './syntax.ts';
 
 /** An install from git exports the plugin as a sub-path. */
 const PLUGIN_SPECIFIERS = [PLUGIN, 'lockproof/eslint-plugin'];
@@ -55,7 +56,6 @@ export async function planConfig(
   const usesEslint =
     findPackage('eslint') !== null && (declaresEslint || !!find('flat') || !!find('eslintrc'));
   if (plugin === undefined || !usesEslint) return planOwnConfig(folder);
-  const parseBody = (path: string, text: string): Node[] => parse(path, text).body as unknown as Node[];
   const update = (text: string): Edit[] | null => (replacesPreset ? switchPreset(text) : []);
 
   const eslint = { kind: 'flat', plugin } as const;
@@ -64,7 +64,7 @@ export async function planConfig(
     const missing = (await mayAddTypeScript(folder, sources)) ? ['typescript'] : [];
     return planEdit(flat, eslint, (text) => {
       const add = (names: string[]): Edit[] | null =>
-        addToFlat(text, parseBody(flat, text), plugin, ...names);
+        addToFlat(text, parse(flat, text).body, plugin, ...names);
       if (!text.includes(plugin)) return add([...missing, PRESET]);
       const switched = update(text);
       const added = missing.length > 0 ? add(missing) : [];
@@ -74,9 +74,7 @@ export async function planConfig(
   const eslintrc = readsEslintrc(folder) && find('eslintrc');
   if (eslintrc) {
     return planEdit(eslintrc, { kind: 'eslintrc', plugin: PLUGIN }, (text) =>
-      text.includes('plugin:lockproof/')
-        ? update(text)
-        : editEslintrc(eslintrc, text, (code) => parseBody('eslintrc.cjs', code)),
+      text.includes('plugin:lockproof/') ? update(text) : editEslintrc(eslintrc, text),
     );
   }
   if (hasLintSetup(folder)) return planOwnConfig(folder);
@@ -134,15 +132,16 @@ function planEdit(
   return { path, eslint, before, after: converted ? apply(before, converted) : null };
 }
 
-function editEslintrc(path: string, text: string, parse: (code: string) => Node[]): Edit[] | null {
+function editEslintrc(path: string, text: string): Edit[] | null {
   if (/\.c?js$/.test(path)) {
-    const config = exported(parse(text));
-    return config?.type === 'ObjectExpression' ? addToEslintrc(text, config, false, PRESET) : null;
+    const config = exported(parse('eslintrc.cjs', text).body);
+    return config && addToEslintrc(text, config, false, PRESET);
   }
   // In parentheses, JSON with comments parses as an expression; the edits then move back by one character.
   const code = `(${text}\n)`;
-  const json = parse(code)[0]?.expression as Node;
-  const config = basename(path) === 'package.json' ? propertyOf(json, 'eslintConfig') : json;
+  const [statement] = parse('eslintrc.cjs', code).body;
+  const json = statement?.type === 'ExpressionStatement' ? statement.expression : null;
+  const config = basename(path) === 'package.json' ? propertyValue(json, 'eslintConfig') : json;
   const edits = config && addToEslintrc(code, config, true, PRESET);
   return (
     edits?.map(({ range: [start, end], text: added }) => ({ range: [start - 1, end - 1], text: added })) ??

@@ -1,5 +1,6 @@
 /** Replaces the words and literals that could identify a project, or be a secret. Each gets one replacement throughout, so the code keeps its meaning. */
 import type { LanguageId } from '../../api/index.ts';
+import { getOrInsert } from '../../support/groups.ts';
 import { keepsNumber, keepsWords } from './literals.ts';
 import { tokenize, type Token } from './tokens.ts';
 
@@ -50,10 +51,7 @@ export function anonymizeTokens(
     [PUBLIC_WORDS, ...listBuiltIns(), ...publicTexts].join(' ').match(new RegExp(WORD, 'gu')) ?? [];
   const vocabulary = new Set(words.map((word) => word.toLowerCase()));
   const indexes = new Map<string, number>();
-  const indexOf = (text: string): number => {
-    if (!indexes.has(text)) indexes.set(text, indexes.size + 1);
-    return indexes.get(text) ?? 0;
-  };
+  const indexOf = (text: string): number => getOrInsert(indexes, text, () => indexes.size + 1);
   // The size stays, because it tells a TTL from a timestamp.
   const replaceNumber = (text: string): string =>
     `1${String(indexOf(text)).padStart(text.replace(/\D/g, '').length - 1, '0')}`;

@@ -6,7 +6,7 @@ import type { Context } from './projects.ts';
 
 /** The changed text, as the project's Prettier formats it. That runs the project's code, so it needs trust. */
 export const formatResult = async ({ scope }: Context, change: FileChange): Promise<string> =>
-  (scope.isTrusted ? await formatChange(change) : change).after;
+  scope.isTrusted ? formatChange(change) : change.after;
 
 export async function toFormattedEdit(context: Context, change: FileChange): Promise<TextDocumentEdit> {
   const { path, before, after, edits } = change;
