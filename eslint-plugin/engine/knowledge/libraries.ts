@@ -74,7 +74,7 @@ export interface LockLibrary {
   readonly reportsLoss: boolean;
 }
 
-const handle = (refused: Failure, renews = false): AcquireMethod => ({ returns: 'handle', refused, renews });
+const handle = (refused: Failure): AcquireMethod => ({ returns: 'handle', refused, renews: false });
 const SECTION: AcquireMethod = { returns: 'callbackResult', refused: 'throws', renews: true };
 
 const DEFAULTS = {

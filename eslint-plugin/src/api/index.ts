@@ -1,12 +1,9 @@
 /** `eslint-plugin-lockproof/project`: the project model for command lines and editors. It needs neither ESLint nor TypeScript. */
-import { dirname } from 'node:path';
 import { pageOf } from '../support/page.ts';
 import { RULE_DEFINITIONS } from '../rules/index.ts';
 import type { Program } from '../support/types.ts';
 import { javascriptFrontend, parseFile } from '../frontends/parse/index.ts';
 import { parseJavaScript } from '../frontends/parse/javascript.ts';
-import { createProject } from './host-spelling.ts';
-import type { Project } from './project.ts';
 
 export type { Preset } from '../workspace/settings.ts';
 export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.ts';
@@ -31,9 +28,7 @@ export type { CommentFault } from './comment-faults.ts';
 export type { CompletionOptions } from './complete-fix.ts';
 export { compareUrgency, groupDefects, joinByRepair, splitByFault, type Defect } from './defects.ts';
 export { leavesDecision, type Repair, type RepairStep } from '../fixes/repairs/index.ts';
-export type { FileContent } from '../workspace/encoding.ts';
 export { CancelledError, ConfigError, ParseError } from '../workspace/errors.ts';
-export { foldersAbove } from '../workspace/files.ts';
 export {
   languageOfFile,
   LANGUAGES,
@@ -45,18 +40,13 @@ export { listHelperCallers } from '../project/helpers/helper-callers.ts';
 export type { LockStep } from '../locks/outline-steps.ts';
 export type { LockRace, RaceCost, RaceDeed } from '../locks/race-diagram.ts';
 export { overlaps } from '../support/spans.ts';
-export { MAX_FILE_BYTES } from '../project/model.ts';
 export type { HostConfig, ProjectOptions, RequestOptions } from './options.ts';
-export type { Project };
+export type { Project } from './project.ts';
 export type * from '../project/records/index.ts';
-export { isAdvisory, isAssumption } from '../project/records/texts.ts';
-export { explainUndecided, type Doubt } from '../project/verdict/obligations.ts';
-export { compilePatterns, type PathMatcher } from '../workspace/patterns.ts';
-export { createProject, pageOf };
-
-/** For a host without a project. It reads the files from disk, whereas the project's method also knows unsaved texts. */
-export const describeRepair: Project['describeRepair'] = (defect, language) =>
-  createProject({ root: dirname(defect.findings[0].path) }).describeRepair(defect, language);
+export { explainUndecided } from '../project/verdict/obligations.ts';
+export { compilePatterns } from '../workspace/patterns.ts';
+export { createProject } from './host-spelling.ts';
+export { pageOf };
 
 /** Parses JavaScript or TypeScript to ESTree with parents, comments and tokens. @throws ParseError */
 export const parse = (path: string, text: string): Program =>

@@ -42,8 +42,7 @@ export async function formatChange(change: TextChange): Promise<string> {
       if (!format) continue;
       const after = await format(change.after);
       if (after === change.after) break;
-      if ((await format(before)) === before)
-        return after;
+      if ((await format(before)) === before) return after;
     } catch {
       // The formatter or one of its plugins is not installed, or has no parser for the file. The fix is right without it.
     }

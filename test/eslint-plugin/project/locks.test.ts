@@ -34,13 +34,16 @@ test('a record has its key, TTL, evidence, uses and verdict', async () => {
   expect(wrong?.evidence[0]?.message).toMatch(/\w/);
 });
 
-test('a record quotes its commands as they are written', async () => {
+test('a record locates its commands and their operands', async () => {
   const [lock] = await setUp({ 'a.js': WRONG }).locks();
-  expect(lock?.written).toMatchObject([
-    { role: 'acquire', within: 'load', client: 'redis', key: 'key', ttl: { text: '8000', unit: 'ms' } },
-    { role: 'release', within: 'load', client: 'redis', key: 'key', isAwaited: true, isDropped: true },
+  const quote = (place?: { range: readonly [number, number] } | null) => place && WRONG.slice(...place.range);
+  expect(
+    lock?.written.map(({ role, operands: { client, key, ttl } }) => [role, ...[client, key, ttl].map(quote)]),
+  ).toEqual([
+    ['acquire', 'redis', 'key', '8000'],
+    ['release', 'redis', 'key', null],
   ]);
-  expect(lock?.findings.map(({ written }) => written?.text)).toContain('redis.del(key)');
+  expect(lock?.findings.map(({ written }) => quote(written?.command))).toContain('redis.del(key)');
 });
 
 test.each<[string, Record<string, string>, string[]]>([

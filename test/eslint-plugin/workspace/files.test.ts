@@ -1,8 +1,9 @@
 /** Files as they are saved, and an outcome for each. */
 import { symlinkSync } from 'node:fs';
 import tsParser from '@typescript-eslint/parser';
-import { MAX_FILE_BYTES, parse } from 'eslint-plugin-lockproof/project';
+import { parse } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
+import { MAX_FILE_BYTES } from '../../../eslint-plugin/src/project/model.ts';
 import { setUp } from '../../support/hosts/api.ts';
 import { blindLock, WRONG } from '../project/samples.ts';
 

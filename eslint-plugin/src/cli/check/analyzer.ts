@@ -121,6 +121,6 @@ export class Analyzer {
       return manifest
         ? findRuntimeSpec(manifest) !== null
         : folder !== path && this.#isRuntimeInstallable(folder);
-      });
+    });
   }
 }

@@ -22,8 +22,6 @@ export interface Verifiers {
   readonly forCaller: (file: OpenFile) => FixVerifier;
   /** Whichever of the two fits the file of a node. */
   readonly forNode: (node: Node) => FixVerifier | null;
-  /** A changed file before and after the fix. */
-  readonly treesOf: (path: string) => { readonly before: Program; readonly after: Program } | undefined;
   /** A new verifier for an unedited file, which adds to `consulted` each path whose edits it may depend on. */
   readonly watchCaller: (file: OpenFile, consulted: Set<string>) => FixVerifier;
 }
@@ -114,10 +112,6 @@ export function createVerifiers(
       const { path } = fileOf(node);
       const file = changed.has(path) ? null : origin.open(path);
       return changed.get(path) ?? (file && forCaller(file));
-    },
-    treesOf: (path) => {
-      const found = fixed.find((one) => one.path === path);
-      return found && { before: found.file.facts().sourceCode.ast, after: found.program };
     },
     watchCaller: (file, consulted) => verifierOf(file, file.facts().sourceCode.ast, consulted),
   };

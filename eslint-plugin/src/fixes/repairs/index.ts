@@ -1,6 +1,7 @@
 /** What to write for findings without an automatic fix. Its steps are checked as changes of the user's files, but cost no run. */
 import { longestOf } from 'lockproof-engine/lifetimes';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
+import { locationOf } from '../../frontends/parse/lines.ts';
 import { idOfLocation } from '../../project/verdict/fragments.ts';
 import type { Model } from '../../project/interfaces.ts';
 import type { Location, StoredValue, WrittenCommand } from '../../project/records/index.ts';
@@ -9,7 +10,6 @@ import { annotationFor } from '../../semantic/syntax/annotations.ts';
 import { locate } from '../../semantic/sources.ts';
 import { distinct } from '../../support/groups.ts';
 import { fill, inLanguage, type Text } from '../../support/text.ts';
-import type { Node } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
 import { languageOfFile } from '../../workspace/languages.ts';
 import { isReleasedLater } from '../javascript/ordering/later-release.ts';
@@ -129,7 +129,8 @@ export function writeRepair(
 function wordSteps(steps: readonly Step[], language: keyof Text): RepairStep[] {
   const worded = steps.map(({ text, data = {}, places = [], header = [], code = '' }) => ({
     text: fill(text[language], inLanguage(data, language)),
-    places: places.flatMap((place) => (place && toLocation(place)) ?? []),
+    // A finding or a command has further fields, which a step must not hand out.
+    places: places.flatMap((place) => (place && ('path' in place ? locationOf(place) : locate(place))) ?? []),
     header,
     code,
   }));
@@ -141,13 +142,6 @@ function wordSteps(steps: readonly Step[], language: keyof Text): RepairStep[] {
     const header = alike.flatMap((step) => step.header).join('\n');
     return { ...alike[0], header, places: distinct(places, idOfLocation) };
   });
-}
-
-/** A finding or a command has further fields, which a step must not hand out. */
-function toLocation(place: Location | Node): Location | null {
-  if (!('path' in place)) return locate(place);
-  const { path, range, line, column, endLine, endColumn } = place;
-  return { path, range, line, column, endLine, endColumn };
 }
 
 /** The summary alone, for a host that has one finding and its file's lock. */

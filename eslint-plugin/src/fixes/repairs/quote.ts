@@ -12,15 +12,12 @@ import { contains, endsWithThrow, protectedBlockOf } from 'lockproof-engine/synt
 import type { FileLock, TracedCommand } from '../../locks/index.ts';
 import { isFallback } from '../../project/verdict/helper-defects.ts';
 import type { OpenFile } from '../../project/interfaces.ts';
-import { quoteCode } from '../../project/records/quoted.ts';
 import type { CodeStyle, WrittenFinding } from '../../project/records/index.ts';
 import { describeWritten } from '../../project/records/written.ts';
 import { clientOf } from '../../semantic/redis/clients.ts';
-import { isDropped } from '../../semantic/flow/reply-uses.ts';
 import { findFile, importsReach, locate } from '../../semantic/sources.ts';
 import type { Node } from '../../support/types.ts';
 import { dependsOn, installedMajor } from '../../workspace/packages.ts';
-import { isRuntimeInProduction, supportsRuntime } from '../manifest.ts';
 import type { FixRequest } from '../request.ts';
 
 interface Reported extends Pick<FixRequest, 'cause' | 'finding' | 'node'> {
@@ -33,16 +30,11 @@ export function quoteFinding(file: OpenFile, reported: Reported): WrittenFinding
   const site = traced?.command.site;
   const acquire = finding?.details?.acquire ?? lock?.acquire?.call;
   const release = finding?.details?.release ?? lock?.releases[0]?.call;
-  const releasePlace = release && locate(release);
-  const isOwn = !!site && findFile(site)?.path === file.path;
   return {
-    text: quoteCode(node),
     command: traced ? describeWritten(traced) : null,
-    isDropped: node.type === 'CallExpression' && isDropped(node),
-    isQueued: isOwn && !!file.facts().commandOf.get(site)?.queued,
     isFallback: !file.language && isFallback(cause ?? node),
     acquire: acquire ? locate(acquire) : null,
-    release: releasePlace ? { ...releasePlace, text: quoteCode(release) } : null,
+    release: release ? locate(release) : null,
     style: describeStyle(file, lock, site),
   };
 }
@@ -98,8 +90,6 @@ export const FOREIGN_STYLE: CodeStyle = {
   isClient: true,
   hasPromises: true,
   hasScripts: true,
-  hasRuntime: false,
-  isCommonJs: false,
 };
 
 function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undefined): CodeStyle {
@@ -127,9 +117,5 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
       (!!possible[0] && !(receiver && clientOf(receiver, importsReach(receiver)) === 'adapter')),
     hasPromises: possible.every(hasPromises),
     hasScripts,
-    hasRuntime:
-      hasScripts && possible.every(hasPromises) && isRuntimeInProduction(path) && supportsRuntime(file),
-    isCommonJs:
-      !/\.[cm]?tsx?$/.test(path) && !sourceCode.ast.body.some(({ type }) => /^(?:Import|Export)/.test(type)),
   };
 }

@@ -66,17 +66,6 @@ export const SUGGESTIONS = {
     en: '{{title}} (needs lockproof in dependencies)',
     zh: '{{title}}（需要将 lockproof 加入 dependencies）',
   },
-  // No fix has these titles any more. They stay because each is a released messageId.
-  keptToken: {
-    en: 'Keep the token in this process: no other one can release the lock',
-    zh: '把令牌留在本进程：其他进程不能释放这把锁',
-  },
-  threadToken: {
-    en: 'Let only the thread that acquired the lock release it',
-    zh: '只让加锁的线程释放这把锁',
-  },
-  clientLock: { en: "Use the Redis client's own lock", zh: '改用 Redis 客户端自带的锁' },
-  inPlainCode: { en: '{{title}}, without a package', zh: '{{title}}（不加依赖）' },
 } satisfies Texts<string>;
 
 export type Title = keyof typeof SUGGESTIONS;

@@ -62,38 +62,13 @@ export interface Finding extends Location {
   readonly written?: WrittenFinding;
 }
 
-/** A command as its author wrote it. Unknown texts are null. Lockproof itself reads the places in `operands` instead. */
-export interface QuotedCommand {
-  /** The name of the enclosing function. */
-  readonly within: string | null;
-  /** The lock's function that has the call. */
-  readonly scope: Location | null;
-  /** The call of that function in one run. */
-  readonly caller: Location | null;
-  readonly client: string | null;
-  readonly key: string | null;
-  readonly value: string | null;
-  readonly ttl: { readonly text: string; readonly unit: 'ms' | 's' } | null;
-  /** For a call that takes a command as words: its text before the command's name, after that, and after the last word. */
-  readonly words:
-    (Readonly<Record<'after' | 'before' | 'between', string>> & { readonly isLowerCase: boolean }) | null;
-  /** True if the lock's function gets the stored or compared value as a parameter without a default. */
-  readonly takesValue: boolean;
-  readonly isAwaited: boolean;
-  /** True after Go's `defer`. */
-  readonly isDeferred: boolean;
-  /** True if the call is a statement of its own. */
-  readonly isDropped: boolean;
-  readonly hasCallback: boolean;
-}
-
 /** A command that changes a lock. It is located at the call that sends it. */
-export interface WrittenCommand extends Location, QuotedCommand {
+export interface WrittenCommand extends Location {
   readonly role: 'acquire' | 'release' | 'renew';
   /** In lower case, such as `setnx`. Null for a call of a lock library. */
   readonly name: string | null;
   /** If the enclosing function is a general wrapper, such as `cache.del`: the lock's call of it. */
-  readonly wrapperCall: (Location & { readonly within: string | null }) | null;
+  readonly wrapperCall: Location | null;
   /** Each is null unless the call spells it out. */
   readonly operands: {
     /** The function around the call. */
@@ -118,31 +93,19 @@ export interface WrittenCommand extends Location, QuotedCommand {
 export interface StoredValue {
   /** `given` comes from a caller, and may be a token. An `id` is any other value that is neither constant nor random. */
   readonly kind: 'constant' | 'given' | 'id' | 'random';
-  /** As the lock's own code passes it; for a record, its `ownerField`. */
-  readonly text: string | null;
-  /** The lock's call, as its text before and after the value. */
-  readonly acquire: readonly string[] | null;
-  /** True if a wrapper changes it before it is stored. */
-  readonly isEncoded: boolean;
   /** True for an object that is stored as JSON. */
   readonly isRecord: boolean;
   readonly ownerField: string | null;
 }
 
 export interface WrittenFinding {
-  /** The reported code. */
-  readonly text: string | null;
-  /** The command that it sends. */
+  /** The command that the reported code sends. */
   readonly command: WrittenCommand | null;
-  /** True if nothing uses the result of the reported call. */
-  readonly isDropped: boolean;
-  /** True if the command is queued in a pipeline. */
-  readonly isQueued: boolean;
   /** True if it is a helper's branch for calls without a token. */
   readonly isFallback: boolean;
   /** The calls by which the finding's request acquires and releases the lock. */
   readonly acquire: Location | null;
-  readonly release: (Location & { readonly text: string | null }) | null;
+  readonly release: Location | null;
   readonly style: CodeStyle;
 }
 
@@ -155,8 +118,6 @@ export interface CodeStyle {
   readonly hasPromises: boolean;
   /** False on a platform without EVAL. */
   readonly hasScripts: boolean;
-  readonly hasRuntime: boolean;
-  readonly isCommonJs: boolean;
 }
 
 export type Confidence = 'confirmed' | 'likely' | 'undecided';

@@ -10,11 +10,9 @@ import {
 } from 'lockproof-engine';
 import type { TracedCommand } from '../../locks/index.ts';
 import { calledOn, functionOf, stringValue } from '../../semantic/syntax/ast.ts';
-import { placeOf } from '../../semantic/syntax/place.ts';
 import { findFile, locate } from '../../semantic/sources.ts';
 import { distinct } from '../../support/groups.ts';
 import type { CallExpression, Node } from '../../support/types.ts';
-import { quoteCommand, quoteStored } from './quoted.ts';
 import type { Location, StoredValue, WrittenCommand } from './index.ts';
 
 const locateIfKnown = (node: Node | null | undefined): Location | null => (node ? locate(node) : null);
@@ -43,15 +41,13 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
   const isOfLibrary = command.library !== null;
   const client = isOfLibrary ? null : calledOn(call);
   const keys = isOfLibrary && key?.parent?.type === 'ArrayExpression' ? key.parent : key;
-  const wrapperCall = blamed === call ? null : locate(blamed);
   const expiry = held?.expiry === command ? null : held?.expiry;
   const expiryCall = expiry && blameSite(expiry, effect.key);
   return {
     ...(locate(call) ?? location),
-    ...quoteCommand(command, expiry ?? command, { call, blamed, word, client, key: keys }),
     role: role === 'overwrite' ? 'renew' : role,
     name: isOfLibrary ? null : (command.onField ?? command.name),
-    wrapperCall: wrapperCall && { ...wrapperCall, within: placeOf(blamed).names[0] ?? null },
+    wrapperCall: blamed === call ? null : locate(blamed),
     operands: {
       scope: locateIfKnown(functionOf(call)),
       client: locateIfKnown(client),
@@ -61,7 +57,7 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
       ttl: locateTtl(expiry ?? command, expiryCall ?? call),
     },
     expiry: locateIfKnown(expiryCall),
-    stored: held && describeStored(held, blamed),
+    stored: held && describeStored(held),
     isCompared: comparesToken(command),
     isScript: effect.range !== null,
   };
@@ -86,16 +82,15 @@ function locateTtl(command: Command, call: Node): WrittenCommand['operands']['tt
 /** Heuristic, best first: the names of a record's field that says who owns the lock. */
 const OWNER_FIELDS = [/token/i, /lock_?id|owner|holder/i, /id$/i];
 
-function describeStored(keyState: KeyState, call: Node): StoredValue {
+function describeStored(keyState: KeyState): StoredValue {
   const { followsFromKey, isUnique, isOwn } = tokenOf(keyState);
   const { value } = keyState;
   const record = value.kind === 'unknown' && value.name === 'JSON.stringify' ? value.from[0] : value;
   const fields = record?.kind === 'object' ? [...record.properties.keys()] : null;
   const [ownerField = null] = OWNER_FIELDS.flatMap((name) => fields?.find((field) => name.test(field)) ?? []);
-  const shape = { isRecord: !!fields, ownerField };
   return {
     kind: followsFromKey ? 'constant' : isUnique ? 'random' : isOwn ? 'given' : 'id',
-    ...shape,
-    ...quoteStored(keyState.acquire, call, shape),
+    isRecord: !!fields,
+    ownerField,
   };
 }

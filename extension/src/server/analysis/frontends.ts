@@ -1,5 +1,7 @@
 /** Entry point of the bundle for Go, Java and Python, which loads with the first such file that may contain a lock. */
-import { loadGo, loadJava, loadPython } from '../../../../eslint-plugin/src/languages/index.ts';
+import { loadGo } from '../../../../eslint-plugin/src/languages/go/index.ts';
+import { loadJava } from '../../../../eslint-plugin/src/languages/java/index.ts';
+import { loadPython } from '../../../../eslint-plugin/src/languages/python/index.ts';
 import type { FrontendId } from 'eslint-plugin-lockproof/project';
 
 const LOADERS = { go: loadGo, java: loadJava, python: loadPython };

@@ -19,8 +19,6 @@ import type { FunctionNode, Node } from '../../../support/types.ts';
 import type { Site } from './index.ts';
 
 interface Meeting {
-  /** The function of the deepest activation that both commands share. */
-  readonly request: Node;
   /** True if the command released or renewed the lock, rather than only trying to. */
   readonly succeeded: boolean;
 }
@@ -76,7 +74,7 @@ export class RouteRecord {
       const areHandlers =
         toAcquire.some(({ background }) => background !== shared?.background) ||
         [toAcquire, toOther].every((calls) => calls.some(({ repeat, site }) => repeat && !isWaitedFor(site)));
-      return areHandlers ? [] : { request, succeeded: kind === 'delete' || kind === 'extend' };
+      return areHandlers ? [] : { succeeded: kind === 'delete' || kind === 'extend' };
     });
     return meetings.find(({ succeeded }) => succeeded) ?? meetings[0] ?? null;
   }
