@@ -168,7 +168,7 @@ function classifyReleaseOnly(
   const classified = [...findPreheldKeys(traces, isKnownLock)]
     .filter(({ keyState: { pattern } }) => confirmed.has(pattern) || !excluded.has(pattern))
     .map(({ baselineTrace, keyState }) => keyOnPath(baselineTrace, keyState, traces))
-    .filter((key) => !isOfCache(key, paired))
+    .filter((key) => !isOfCache(key, paired) && !repeatsPairedRelease(key, paired))
     .map((key) =>
       classifyKey(
         key,
@@ -177,6 +177,17 @@ function classifyReleaseOnly(
       ),
     );
   return classified.map((key) => rejectUnacquired(key, classified));
+}
+
+/** True for a `release(handle)` whose key is unknown by itself, and whose commands a run has already shown together with their acquire. */
+function repeatsPairedRelease(key: KeyOnPath, paired: readonly ClassifiedKey[]): boolean {
+  if (key.keyState.pattern !== '*') return false;
+  const changes = mutationsOf(key).map(({ command }) => command);
+  return paired.some(
+    ({ verdict, uses }) =>
+      verdict === 'confirmed' &&
+      changes.every((change) => uses.some(({ command }) => hasSameCalls(command, change))),
+  );
 }
 
 /** A test of the stored value before a delete suggests a lock, unless the key is known to hold data. */

@@ -105,7 +105,7 @@ const faultSignature = tracked(({ interleaving, overlap, preheld, absent, ...pla
     [preheld, absent].map((fault) => [fault?.at, fault?.key.id]),
     plan.failingCall,
     plan.outage,
-    plan.compared?.join(' '),
+    plan.aliases && JSON.stringify([...plan.aliases]),
     !!plan.isolated,
   ].join(),
 );

@@ -106,6 +106,8 @@ export interface ReceiverHost {
   readonly catchesEveryError: (call: Node) => boolean;
   /** True if two keys are never the same, whichever caller passes them. */
   readonly areDifferentKeys: (one: KeySource, other: KeySource) => boolean;
+  /** True if all callers are known, and each passes a key with one of the patterns. */
+  readonly isGivenOnly: (parameter: Exclude<KeySource, string>, patterns: readonly string[]) => boolean;
   /** True if the callers of a command's function pass it keys, and none that an acquire gets. Each comes with the calls that lead to it. */
   readonly isSentForOtherKeys: (command: readonly Node[], acquire: readonly Node[]) => boolean;
   /** True if the file uses a callee as it would use a lock helper of the project, and nothing says that it is something else. */

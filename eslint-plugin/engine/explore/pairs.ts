@@ -20,6 +20,7 @@ import {
 } from '../models/redis/keys.ts';
 import { causes, keysWith, type Command, type Effect, type KeyState } from '../models/redis/server.ts';
 import { calledName, isFunction, lastName, nodesWithin, type Node } from '../syntax.ts';
+import { findAliases } from './aliases.ts';
 import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.ts';
 import { comparesToken, creationKind } from './commands.ts';
 import { readsValue } from './control-dependence.ts';
@@ -63,14 +64,13 @@ export function* explorePairs(context: AnalysisContext, single: readonly Path[])
   }
 }
 
-function runPair({ trace: { context, plan: first }, partner }: Pair, unreached: Set<Node>): Trace[] {
+function runPair({ trace: acquirer, partner }: Pair, unreached: Set<Node>): Trace[] {
+  const { context, plan: first } = acquirer;
   const second = partner.trace.plan;
   const plan: Plan = {
     ...first,
     steps: [...first.steps, partner.step],
-    compared: partner.trace.commands
-      .filter(comparesToken)
-      .flatMap(({ effects }) => effects.map(({ key }) => patternOf(key))),
+    aliases: findAliases(acquirer, partner.trace),
     branchOverrides: new Map([...(first.branchOverrides ?? []), ...(second.branchOverrides ?? [])]),
     isolated: [first, second].some(({ isolated }) => isolated),
   };
@@ -127,7 +127,8 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
         !isForOtherKeys(keyState, effects, single) &&
         !repeatsOtherDelete(keyState, trace, partner) &&
         !isGeneralWrapper(keyState, trace, partner, single) &&
-        !getsOtherKey(keyState, trace, partner);
+        !getsOtherKey(keyState, trace, partner) &&
+        !servesOtherAcquires(keyState, partner, single);
       if (!usesState && !heldKeys.some(isActedOn)) continue;
       const missed = partner.trace.commands.flatMap(listMissed).map((key) => patternOf(key));
       const deletesKey = heldKeys.some(({ pattern }) => missed.includes(pattern));
@@ -292,6 +293,26 @@ function getsOtherKey(keyState: KeyState, acquirer: Trace, { trace }: Partner): 
     others.length > 0 &&
     others.every((other) => other && trace.context.receivers.host?.areDifferentKeys(own, other))
   );
+}
+
+/**
+ * True if the partner takes its key as a parameter, and every caller passes one that another acquire of the file sets. Beside `lock(key)`,
+ * `leaveRoom(key)` then ends only what `enterRoom(guest)` has begun.
+ */
+function servesOtherAcquires({ acquire }: KeyState, { trace }: Partner, single: readonly Path[]): boolean {
+  const parameters = trace.commands.flatMap(({ effects: [first] }) =>
+    first ? [sourceOf(first.key, trace)] : [],
+  );
+  const [parameter] = parameters;
+  if (!parameter || typeof parameter === 'string' || parameters.includes(null)) return false;
+  const locks = single
+    .flatMap((path) => path.trace.server.acquired)
+    .filter((keyState) => creationKind(keyState) === 'acquire');
+  const own = locks.filter((lock) => lock.acquire.site === acquire.site).map(({ pattern }) => pattern);
+  const others = locks.flatMap(({ pattern }) =>
+    own.includes(pattern) ? [] : (sharedPattern(pattern) ?? []),
+  );
+  return others.length > 0 && !!trace.context.receivers.host?.isGivenOnly(parameter, others);
 }
 
 /** Null for a key that has no literal part and is no parameter of the trace's entry. */

@@ -40,8 +40,8 @@ export interface PreheldKey {
 }
 
 export interface ServerFaults {
-  /** The patterns of the keys whose token a later step compares. Its other keys are data, and do not stand for these. */
-  readonly compared?: readonly string[];
+  /** By the pattern of a held key: the patterns that stand for it in a later step. That step's other keys are data. */
+  readonly aliases?: ReadonlyMap<string, readonly string[]>;
   readonly interleaving?: Interleaving;
   readonly preheld?: PreheldKey;
   /** A key that a command finds missing. What a key holds is otherwise unknown until the run has written it. */
@@ -209,13 +209,11 @@ export class Server {
     const others = this.before.filter((keyState) => this.keyStates.includes(keyState));
     if (exact || others.length === 0) return exact ?? this.preheldSibling(key);
     const pattern = patternOf(key);
-    return (
-      others.find((keyState) => keyState.pattern === pattern) ??
-      others.find(
-        (held) => !this.plan.compared?.includes(held.pattern) && modelMayMatch(held.pattern, pattern),
-      ) ??
-      null
+    const matching = others.filter(
+      (held) =>
+        this.plan.aliases?.get(held.pattern)?.includes(pattern) ?? modelMayMatch(held.pattern, pattern),
     );
+    return matching.find((held) => held.pattern === pattern) ?? matching[0] ?? null;
   }
 
   /** Starts a step. Keys from earlier steps are then also matched by pattern, since variable names may differ. */

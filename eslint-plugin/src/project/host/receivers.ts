@@ -5,12 +5,12 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
 import { catchesEveryError, mayReject } from '../../semantic/effects/rejections.ts';
-import { isMemoryStore } from '../../semantic/redis/memory-stores.ts';
+import { isCommandOnMemoryStore, isMemoryStore } from '../../semantic/redis/memory-stores.ts';
 import { declaredProperty } from '../../semantic/resolution/members.ts';
 import { isClass, membersOf } from '../../semantic/syntax/ast.ts';
 import { supertypesOf } from '../../semantic/types/contracts.ts';
 import { select, valuesOf, type Definition } from '../../semantic/resolution/definitions.ts';
-import { areDifferentKeys, isSentForOtherKeys } from '../../semantic/strings/passed-keys.ts';
+import { areDifferentKeys, isGivenOnly, isSentForOtherKeys } from '../../semantic/strings/passed-keys.ts';
 import { FILE, IMPLEMENTERS, RECEIVERS, type Reach } from '../../semantic/reach.ts';
 import { hasOwnLocks } from '../../semantic/resolution/references.ts';
 import {
@@ -53,10 +53,14 @@ export const createReceiverHost = (model: Model): ReceiverHost => ({
     );
   },
   isMemoryStore: (receiver, method) => readsImports(receiver) && isMemoryStore(receiver, method),
-  mayReject: (call) => (call.type === 'CallExpression' && readsImports(call) ? mayReject(call) : null),
+  mayReject: (call) =>
+    call.type === 'CallExpression' && readsImports(call)
+      ? !isCommandOnMemoryStore(call) && mayReject(call)
+      : null,
   catchesEveryError: (call) =>
     call.type === 'CallExpression' && readsImports(call) && catchesEveryError(call),
   areDifferentKeys,
+  isGivenOnly,
   isSentForOtherKeys,
   resemblesHelper(callee) {
     const method = propertyName(callee);

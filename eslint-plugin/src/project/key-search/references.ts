@@ -9,8 +9,8 @@ import type { TracedCommand } from '../../locks/index.ts';
 import { bindingOf, isReassigned } from '../../semantic/syntax/variables.ts';
 import { addTo } from '../../support/groups.ts';
 import { fileOf, type SourceFile } from '../../semantic/sources.ts';
-import { isMemoryStore } from '../../semantic/redis/memory-stores.ts';
-import { calledOn, calleeName, unwrap } from '../../semantic/syntax/ast.ts';
+import { isCommandOnMemoryStore } from '../../semantic/redis/memory-stores.ts';
+import { calleeName, unwrap } from '../../semantic/syntax/ast.ts';
 import { commandName, type RedisCommand } from '../../semantic/redis/commands.ts';
 import { placeOf } from '../../semantic/syntax/place.ts';
 import type { CallExpression, Node, Variable } from '../../support/types.ts';
@@ -95,7 +95,7 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
     return call.arguments.flatMap(flattenArgument).flatMap((argument) => {
       const pattern = evaluate(keyYieldedBy(argument, reach));
       if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern || isInListDeleteOfCache(call)) return [];
-      if (isOnMemoryStore(call)) return [];
+      if (isCommandOnMemoryStore(call)) return [];
       return describeCall(call, command?.keys.includes(argument) ? command : null)
         .filter(() => !command || !comparesTracedToken(command, tracedCalls))
         .map((each): [string, Use | Gap] => [pattern, each]);
@@ -114,11 +114,6 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
     for (const [pattern, each] of typeof part === 'string' ? describeBody(part, calls) : describe(part))
       addTo(references, pattern, each);
   return references;
-}
-
-function isOnMemoryStore(call: CallExpression): boolean {
-  const [receiver, name] = [calledOn(call), calleeName(call) ?? ''];
-  return !!receiver && !!commandSpec(commandName(name)) && isMemoryStore(receiver, name);
 }
 
 /** True within a store's DEL of a list, such as `del(keys.map(addPrefix))`, that only a cache calls. No run has a list of keys for it. */

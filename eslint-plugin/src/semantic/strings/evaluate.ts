@@ -324,10 +324,29 @@ function stepBackToProperty(object: Source, name: string | null, depth: number, 
     const node = unwrap(holder.node);
     const value = propertyValue(node, name);
     if (value) return { node: value, stack: holder.stack };
+    const returned = node.type === 'CallExpression' && findReturnedProperty(node, name, reach);
+    if (returned) return { node: returned, stack: [node, ...holder.stack] };
     holder = stepBack(node, holder.stack, steps + 1, reach);
   }
   return null;
 }
+
+/** The `key` of a function that returns `{ isFree: false, key }` in one place, and `{ isFree: true, key }` in another. */
+function findReturnedProperty(call: CallExpression, name: string, reach: Reach): Node | null {
+  const fn = builderOf(call, reach);
+  const results = (fn ? resultsOf(fn) : []).map(unwrap).filter((result) => !isEmptyValue(result));
+  if (results.length < 2 || !results.every(showsAllProperties)) return null;
+  const [first, ...others] = results
+    .flatMap((result) => propertyValue(result, name) ?? [])
+    .filter((value) => !isEmptyValue(value));
+  const variable = first && bindingOf(first);
+  const isShared = (other: Node): boolean =>
+    !!variable && !isReassigned(variable) && bindingOf(other) === variable;
+  return first && others.every(isShared) ? first : null;
+}
+
+const showsAllProperties = (object: Node): boolean =>
+  object.type === 'ObjectExpression' && object.properties.every((one) => propertyName(one) !== null);
 
 const isRequire = (node: Node): boolean =>
   node.type === 'MemberExpression' ? isRequire(node.object) : isCallOf(node, ['require']);

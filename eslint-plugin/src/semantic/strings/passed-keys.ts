@@ -107,16 +107,21 @@ const listPassedKeys = bounded(
 const areDifferent = (one: PassedKey['pattern'], other: PassedKey['pattern']): boolean =>
   one !== null && other !== null && compareKeys({ pattern: one }, { pattern: other }).value === 'different';
 
+/** Null unless all callers of a parameter's function, and their keys, are known. */
+function patternsOf(key: KeyParameter | string): string[] | null {
+  if (typeof key === 'string') return [key];
+  const parameter = parametersOf(key.fn)[key.index];
+  const passed = parameter && trySearch(() => listPassedKeys(patternOf(parameter)));
+  const patterns = (passed ?? []).map(({ pattern }) => pattern);
+  return passed && patterns.every((pattern) => pattern !== null) ? patterns : null;
+}
+
+export const isGivenOnly = (parameter: KeyParameter, patterns: readonly string[]): boolean =>
+  !!patternsOf(parameter)?.every((passed) => patterns.includes(passed));
+
 /** True if two keys are never the same. Each is a pattern, or a parameter whose callers then have to be known. */
 export function areDifferentKeys(one: KeyParameter | string, other: KeyParameter | string): boolean {
   if (typeof one !== 'string' && typeof other !== 'string' && one.fn === other.fn) return false;
-  const patternsOf = (key: KeyParameter | string): string[] | null => {
-    if (typeof key === 'string') return [key];
-    const parameter = parametersOf(key.fn)[key.index];
-    const passed = parameter && trySearch(() => listPassedKeys(patternOf(parameter)));
-    const patterns = (passed ?? []).map(({ pattern }) => pattern);
-    return passed && patterns.every((pattern) => pattern !== null) ? patterns : null;
-  };
   const first = patternsOf(one);
   const second = first && patternsOf(other);
   return !!second && first.every((a) => second.every((b) => areDifferent(a, b)));
