@@ -20,6 +20,7 @@ import {
 import { isForcedOnRequest } from '../lock/competitor.ts';
 import { listAcquisitions, type KeyOnPath } from '../lock/key-on-path.ts';
 import { sweepsKeys } from '../lock/sweeps.ts';
+import { isTakeoverOnRequest } from '../lock/takeovers.ts';
 import { commandsWith, hasEffect, listUses, triesToRelease } from '../lock/uses.ts';
 import { patternOf } from '../models/redis/keys.ts';
 import { isAcquiredElsewhere, type Command } from '../models/redis/server.ts';
@@ -71,10 +72,11 @@ const followsOwnerCheck = (command: Command, trace: Trace): boolean =>
       shareKey(other, command, 'read', 'delete', 'extend', 'write', 'miss', 'refused'),
   );
 
-/** True if a function such as `forceLock` overwrites the key. A request that goes on to release it is an ordinary holder. */
+/** True if a function such as `forceLock` overwrites the key, or a caller asks for that. A request that goes on to release it is an ordinary holder. */
 export const isDeliberateTakeover = ({ keyState, uses, baselineTrace }: KeyOnPath): boolean =>
   creationKind(keyState) === 'write' &&
-  callerNames(keyState.acquire).some(isTakeoverName) &&
+  (callerNames(keyState.acquire).some(isTakeoverName) ||
+    isTakeoverOnRequest(keyState.acquire, baselineTrace)) &&
   !commandsWith(uses, 'delete').some((release) => isSentByHolder(release, baselineTrace));
 
 /** True if only forced releases and general-purpose functions such as `del(key)` change the key. */

@@ -41,6 +41,12 @@ function listForeignCalls(command: Command): Activation[] {
   return home < 0 ? [] : calls.slice(0, home);
 }
 
+/** The arguments of a call, and those that the analysed file has passed to the factory of its function, as in `oneAtATime('checkout')`. */
+function listGiven({ args, scopes: [own] }: Activation): Value[] {
+  const factory = own?.parent?.activation;
+  return [...args, ...(factory?.fn && factory.caller?.module.tag === '' ? factory.args : [])];
+}
+
 const isCode = ({ kind }: Value): boolean => kind === 'function' || kind === 'promise';
 
 /**
@@ -54,7 +60,7 @@ export function isSectionOfOtherFile(trace: Trace, keyState: KeyState): boolean 
   const commands = listCommandsAfterAcquire(trace, keyState);
   const isInKey = (value: Value): boolean =>
     value.kind === 'constant' && value.value !== '' && pattern.includes(String(value.value));
-  const given = [...call.args, ...call.args.flatMap(leavesOf)];
+  const given = listGiven(call).flatMap((value) => [value, ...leavesOf(value)]);
   const hasWork = (inner: Activation): boolean =>
     (!!inner.fn && scanOf(inner.module).criticalSections.has(inner.fn)) || inner.args.some(isCode);
   return (

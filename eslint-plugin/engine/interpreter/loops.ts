@@ -1,5 +1,5 @@
 /** Bounded loop unrolling. */
-import { isJump, lastName, nodesOfType, someOwnNode, type Node, type TSESTree } from '../syntax.ts';
+import { contains, type Node, type TSESTree } from '../syntax.ts';
 import { makeError } from './built-in/errors.ts';
 import { evaluate } from './expressions.ts';
 import { containsAwait, identifiersIn, writtenIn } from './facts.ts';
@@ -11,6 +11,7 @@ import { pending } from './promises.ts';
 import type { TraceEvent } from './run.ts';
 import type { Scope } from './scope.ts';
 import { executeStatement, type Completion } from './statements.ts';
+import { findAbort, waitsForReply } from './waiting-loops.ts';
 import { constant, unknown, type Value } from './values.ts';
 
 /** Iteration limits: with an unknown condition, with observable effects, and for pure computation. */
@@ -48,26 +49,37 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
   const { length: branchCount } = run.branches;
   let open = false;
   let last = new Map<string, Value>();
+  const isKeptOut = (): boolean => run.externals.isKeptOutSince(eventCount);
+  const isCounter = (code: Node): boolean => !isInvariant(code, last, scope);
+  const mayChange = (code: Node): boolean =>
+    isCounter(code) ||
+    run.branches
+      .slice(branchCount)
+      .some(({ site }) => !!site && (contains(code, site) || site === code.parent));
+  // Only the last round shows whether `if (tries === 49) throw busy` comes before the end of the loop.
+  const mayAbortInLastRound = (condition: Node): boolean =>
+    isCounter(condition) && isKeptOut() && !!findAbort(node, isCounter);
   try {
     for (let round = 1; ; round++) {
       run.step();
       if (test && !(node.type === 'DoWhileStatement' && round === 1)) {
         const value = yield* evaluate(test, scope);
         open ||= run.truthOf(value) === null;
-        const counted = run.events.length > eventCount ? MAX_TRIES : MAX_COUNTED_ROUNDS;
+        const hasEffects = run.events.length > eventCount;
+        const counted =
+          !hasEffects || (round > MAX_TRIES && mayAbortInLastRound(test)) ? MAX_COUNTED_ROUNDS : MAX_TRIES;
         if (round > (open ? maxOpenRounds : counted)) {
+          const hasGuessed = run.branches.length > branchCount;
+          const waits = !open && hasGuessed && isKeptOut() && waitsForReply(node, test, mayChange);
+          const abort = waits && findAbort(node, mayChange);
           // A polling loop with no bound of its own never exits: `while (!(await redis.set(…, 'NX'))) await sleep(10)`.
           const isBound =
-            open ||
-            (run.branches.length > branchCount &&
-              !(sentCommand(run.events, eventCount) && testsReply(node, test))) ||
-            !(containsAwait(node) || sentCommand(run.events, eventCount));
-          if (!isBound && run.events.length > eventCount && isInvariant(test, last, scope))
-            yield pending('for ever');
+            open || (hasGuessed && !waits) || !(containsAwait(node) || sentCommand(run.events, eventCount));
+          if (!isBound && !abort && hasEffects && isInvariant(test, last, scope)) yield pending('for ever');
           run.cutLoops++;
           widenVariables(last, scope);
           for (const change of run.widenings ?? []) change();
-          return null;
+          return abort ? yield* executeStatement(abort, scope) : null;
         }
         if (!run.decide(value, round <= defaultRounds || isMainLoop(), test)) return null;
       } else if (!test) {
@@ -132,18 +144,6 @@ const valuesIn = (node: Loop, scope: Scope): Map<string, Value> =>
 /** True if a command was sent. Go, Java and Python block without an `await`. */
 const sentCommand = (events: readonly TraceEvent[], from: number): boolean =>
   events.slice(from).some(({ kind }) => kind === 'command');
-
-/**
- * True if only an awaited reply ends the loop, so that no branch of its body can: `while (!(await tryLock()))`, or `while (!isHeld)`
- * where every assignment of `isHeld` awaits.
- */
-function testsReply({ body }: Loop, test: Node): boolean {
-  if (test.type !== 'UnaryExpression' && test.type !== 'BinaryExpression') return false;
-  if (someOwnNode(body, (node) => isJump(node) && node.type !== 'ContinueStatement')) return false;
-  const tested = identifiersIn(test);
-  const assigned = nodesOfType(body, 'AssignmentExpression').filter(({ left }) => tested.has(lastName(left)));
-  return containsAwait(test) || (assigned.length > 0 && assigned.every(({ right }) => containsAwait(right)));
-}
 
 /** True if the last iteration changed no variable of the condition. */
 function isInvariant(test: Node, last: ReadonlyMap<string, Value>, scope: Scope): boolean {

@@ -36,6 +36,8 @@ export interface Externals {
   call: (call: ExternalCall) => Value | undefined;
   /** Returns undefined if no model handles the property. */
   member: (of: Unknown, name: string) => Value | undefined;
+  /** True if a command has been refused a key, or has found B to hold it, since the event with this index. */
+  isKeptOutSince: (eventIndex: number) => boolean;
   /** True if the function may lead to a lock operation. Its timers then fire during external work. */
   reachesLock: (fn: Function) => boolean;
   /** If false, the function is treated as external. */
@@ -146,6 +148,8 @@ export class Run extends PathCondition {
   readonly delays: Delay[] = [];
   /** For each read of a property of null or undefined, the number of events before it. */
   readonly nullReads: number[] = [];
+  /** The `using` declarations that have thrown because they lack an `await`. */
+  readonly unawaitedResources: Node[] = [];
   /** The first `process.exit`. */
   exit: Marker | null = null;
   /** The call expressions that were evaluated. */

@@ -8,6 +8,7 @@ import { isForceFlag } from '../knowledge/vocabulary.ts';
 import { someInput } from '../models/databases/queries.ts';
 import type { Command, KeyState } from '../models/redis/server.ts';
 import { contains } from '../syntax.ts';
+import { isTakeoverOnRequest } from './takeovers.ts';
 import { hasEffect, listUses, type KeyUse } from './uses.ts';
 
 /**
@@ -44,7 +45,8 @@ export const damageToCompetitor = (trace: Trace, from: number, { symbolicKey }: 
     .filter((command) => command.number >= from && !isForcedOnRequest(command, trace))
     .flatMap(listUses)
     .filter((use) => hasEffect(use, 'delete', 'extend', 'write'))
-    .filter(({ effect }) => effect.holder === 'B' && effect.keyState?.symbolicKey === symbolicKey);
+    .filter(({ effect }) => effect.holder === 'B' && effect.keyState?.symbolicKey === symbolicKey)
+    .filter(({ command }) => !isTakeoverOnRequest(command, trace));
 
 /**
  * Finds an earlier release that reported the lock as lost.

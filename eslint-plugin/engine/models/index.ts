@@ -66,6 +66,14 @@ export class Environment {
     );
   }
 
+  isKeptOutSince(eventIndex: number): boolean {
+    return this.server.commands.some(
+      (command) =>
+        command.eventIndex >= eventIndex &&
+        command.effects.some(({ kind, holder }) => kind === 'refused' || holder === 'B'),
+    );
+  }
+
   /** True for the handle of a library's lock. */
   isLock({ id }: Value): boolean {
     return this.libraries.leases.has(id);

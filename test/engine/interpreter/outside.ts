@@ -44,6 +44,7 @@ export function load(
     reachesLock: () => true,
     shouldEnter: () => true,
     canSkip: () => false,
+    isKeptOutSince: () => false,
     shouldLoad: () => true,
     shouldInstantiate: () => true,
     prefersBranch: () => false,

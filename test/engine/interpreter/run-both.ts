@@ -139,6 +139,10 @@ class LogAndTimers implements Externals {
     return false;
   }
 
+  isKeptOutSince(): boolean {
+    return false;
+  }
+
   shouldLoad(): boolean {
     return true;
   }

@@ -11,6 +11,7 @@ import { derivesFrom } from '../../interpreter/values.ts';
 import type { AssumptionName, Caveat } from '../../knowledge/basis.ts';
 import { damageToCompetitor } from '../../lock/competitor.ts';
 import { contentionPoint, runContended } from '../../lock/contended-run.ts';
+import { isTakeoverOnRequest } from '../../lock/takeovers.ts';
 import { commandsWith, hasEffect, isCompareAndDelete, type KeyUse } from '../../lock/uses.ts';
 import { errorAt } from '../../models/libraries/lease.ts';
 import { causesOnB, type Command } from '../../models/redis/server.ts';
@@ -32,6 +33,7 @@ export function checkContendedAcquire(given: LockContext): void {
   const lock = withGuardsFollowed(given);
   const { report, restOnInTable } = lock;
   if (isReentry(lock)) restOnInTable('ownerReenters');
+  else if (isTakeoverOnRequest(lock.keyState.acquire, lock.baselineTrace)) lock.restOn('forcedChange');
   else if (awaitsImpossibleRefusal(lock)) report(describeMissingNx(lock));
   else {
     const broken = findBrokenReplyTest(lock);
