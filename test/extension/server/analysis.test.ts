@@ -33,6 +33,10 @@ it.each([
     'a.js',
     `/* eslint no-console: error, lockproof/unknown: error */ // eslint-disable-line no-alert\n${LOCK}`,
   ],
+  ...['a.js', 'a.ts'].map((name) => ['a source import', name, `import source wasm from './a.wasm'; ${LOCK}`]),
+  ['a dynamic source import', 'a.js', `await import.source('./a.wasm'); ${LOCK}`],
+  ['a deferred import', 'a.js', `import defer * as heavy from './heavy.js'; ${LOCK}`],
+  ['an import that is named source', 'a.js', `import source from './source.js'; ${LOCK}`],
   ...['a.cjs', 'a.js', 'a'].map((name) => ['CommonJS', name, COMMONJS]),
   ...['a.mjs', 'a', '.a.es6'].map((name) => ['an import', name, `import "x"; ${LOCK}`]),
 ])('locates a finding and its acquire after %s in %s', async (_, name, text) => {

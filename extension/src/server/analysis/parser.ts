@@ -34,11 +34,20 @@ function listDialects(path: string): Dialect[] {
   return [javascript('module'), javascript('commonjs'), typescript('tsx')];
 }
 
+/** The phase in `import source wasm from '…'`, `import defer * as …` and `import.source(…)`. In `import source from '…'`, the word is a name. */
+const IMPORT_PHASE =
+  /(?<=\bimport\s+)(?:source(?=\s+[\p{ID_Continue}$]+\s+from\s*['"])|defer(?=\s*\*))|(?<=(?<![\w$.])import)\.(?:source|defer)(?=\s*\()/gu;
+
+/** Neither parser reads the source phase yet. Without its phase, an import declares the same name, and every node keeps its place. */
+const blankImportPhases = (text: string): string =>
+  text.replaceAll(IMPORT_PHASE, (phase) => ' '.repeat(phase.length));
+
 export const parseScript: Parse = (text, path) => {
+  const plain = blankImportPhases(text.replace(/^#!/, '//'));
   let firstError: (Error & { lineNumber?: number }) | undefined;
   for (const dialect of listDialects(path)) {
     try {
-      return Object.assign(dialect(text.replace(/^#!/, '//')), {
+      return Object.assign(dialect(plain), {
         range: [0, text.length],
         ...(/\.c[jt]s$/i.test(path) && { sourceType: 'commonjs' }),
       }) as ReturnType<Parse>;
