@@ -26,10 +26,17 @@ import { checkNestedAcquire } from './protection/nested-acquire.ts';
 import { checkReleaseBeforeCommit } from './protection/release-before-commit.ts';
 import { checkStaleRead } from './protection/stale-read.ts';
 import { checkFloatingRelease } from './releases/floating-release.ts';
+import { checkUnawaitedUsing } from './releases/unawaited-using.ts';
 import { exploreErrorHandlers } from './section/failing-work.ts';
 import { openSection } from './section/section.ts';
 
-const FOR_ANY_LOCK = [checkPrivateKey, checkReleaseBeforeCommit, checkStaleRead, checkUnawaitedWork];
+const FOR_ANY_LOCK = [
+  checkPrivateKey,
+  checkReleaseBeforeCommit,
+  checkStaleRead,
+  checkUnawaitedUsing,
+  checkUnawaitedWork,
+];
 
 /** These need to know how the lock refuses, expires and fails, which an unreadable wrapper hides. */
 const FOR_READABLE_LOCK = [
@@ -79,8 +86,10 @@ export function findOtherPaths(keys: readonly ClassifiedKey[]): ClassifiedKey[] 
   const traces = locks[0]?.traces ?? [];
   return traces.flatMap((trace) =>
     trace.server.acquired.flatMap((keyState) => {
-      // A key that stays set may be a marker that shares the lock's helper, unless the path never ends.
-      const isLockLike = !trace.server.keyStates.includes(keyState) || trace.run.isStuck;
+      // A key that stays set may be a marker that shares the lock's helper, unless the path never ends or a `using` fails.
+      const { isStuck, unawaitedResources } = trace.run;
+      const isLockLike =
+        !trace.server.keyStates.includes(keyState) || isStuck || unawaitedResources.length > 0;
       const lock = byKey.get(idOf(keyState)) ?? (isLockLike ? bySite.get(keyState.acquire.site) : undefined);
       if (!lock || classified.has(keyState) || isDeclaredNoLock(keyState, trace)) return [];
       const path = keyOnPath(trace, keyState, traces);

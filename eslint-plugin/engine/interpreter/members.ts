@@ -14,6 +14,7 @@ import { MARK_OF_B } from './second-request.ts';
 import {
   constant,
   fingerprint,
+  isClock,
   MAX_LIST_LENGTH,
   plainObject,
   UNDEFINED,
@@ -33,6 +34,7 @@ export function propertyOf(of: Value, name: string, scope: Scope, key?: Value): 
   const value = run.refine(of);
   const wrapped = value.guess && readEnvelope(value, name);
   if (wrapped) return wrapped;
+  if (EPOCH_TIMES.has(name) && isCurrentTime(value)) return value;
   switch (value.kind) {
     case 'object':
     case 'class':
@@ -62,6 +64,15 @@ export function propertyOf(of: Value, name: string, scope: Scope, key?: Value): 
     ? unknown(`${value.id}.${name}`, 'member', { name, from: [value] })
     : missingProperty(value, name);
 }
+
+/** A time of `Temporal` stands for its number, as a `Date` does for its `getTime()`. */
+const EPOCH_TIMES = new Set(['epochMilliseconds', 'epochNanoseconds']);
+
+/** True for a reading of the clock, and for what its methods make of it. */
+const isCurrentTime = (value: Value): boolean =>
+  value.kind === 'unknown'
+    ? value.origin === 'computed' && !!value.from[0] && isCurrentTime(value.from[0])
+    : isClock(value);
 
 /** Every value has a `constructor`, so `parts.constructor.name` must not throw. */
 const missingProperty = (of: Value, name: string): Value =>

@@ -195,8 +195,14 @@ function* runAndClose(body: readonly Node[], scope: Scope): Flow<Completion> {
       if (statement.type !== 'VariableDeclaration') continue;
       const closes = { using: DISPOSE, 'await using': ASYNC_DISPOSE }[statement.kind as string];
       if (!closes) continue;
-      for (const name of statement.declarations.flatMap(({ id }) => boundNames(id)))
-        opened.unshift(() => close(readVariable(name, scope), closes, statement, scope));
+      for (const name of statement.declarations.flatMap(({ id }) => boundNames(id))) {
+        const resource = readVariable(name, scope);
+        if (needsAwait(resource, closes, scope)) {
+          scope.run.unawaitedResources.push(statement);
+          raise(typeError('Symbol(Symbol.dispose) is not a function', scope));
+        }
+        opened.unshift(() => close(resource, closes, statement, scope));
+      }
     }
   } catch (thrown) {
     error = thrown;
@@ -205,6 +211,12 @@ function* runAndClose(body: readonly Node[], scope: Scope): Flow<Completion> {
   if (error) rethrow(error);
   return end;
 }
+
+/** `using` rejects a promise, and without its own `await` also an object that can only be closed asynchronously. */
+const needsAwait = (resource: Value, closes: string, scope: Scope): boolean =>
+  resource.kind === 'promise'
+    ? !resource.guess && !resource.mayBePlain
+    : closes === DISPOSE && has(resource, ASYNC_DISPOSE, scope) && !has(resource, DISPOSE, scope);
 
 function* close(value: Value, name: string, site: Node, scope: Scope): Flow {
   if (scope.run.isMissing(value) === true) return value;

@@ -124,7 +124,7 @@ export function importedName(specifier: TSESTree.ImportClause): string {
 const CHANGES_FIRST = new Set(['assign', 'defineProperties', 'defineProperty', 'inherits', 'setPrototypeOf']);
 
 /** Methods that mutate their receiver. */
-const CHANGES_ITSELF = new Set(['add', 'push', 'set', 'unshift']);
+const CHANGES_ITSELF = new Set(['add', 'getOrInsert', 'getOrInsertComputed', 'push', 'set', 'unshift']);
 
 /** The names whose values a statement at the top of a file changes: `Lock.prototype.free = …`, `exports.lock = …`. */
 function addedTo(statement: Node): readonly string[] {

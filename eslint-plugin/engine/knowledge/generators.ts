@@ -2,7 +2,7 @@
 
 /** Called without an argument, each returns a new id as a string, and has no other effect. */
 export const ID_FUNCTIONS: ReadonlySet<string> = new Set(
-  `crypto.randomUUID crypto.webcrypto.randomUUID uuid uuid.v1 uuid.v4 uuid.v6 uuid.v7 uuid/v1 uuid/v4
+  `crypto.randomUUID crypto.randomUUIDv7 crypto.webcrypto.randomUUID uuid uuid.v1 uuid.v4 uuid.v6 uuid.v7 uuid/v1 uuid/v4
   nanoid.nanoid ulid.ulid cuid @paralleldrive/cuid2.createId shortid.generate`.split(/\s+/),
 );
 

@@ -43,6 +43,7 @@ const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [
     /^(?:Date\.now|new Date|performance\.now|process\.hrtime(?:\.bigint)?|Date|microtime|moment|dayjs)$/,
     'clock',
   ],
+  [/(?:^|\.)Temporal\.Now\.(?:instant|\w+ISO)$/, 'clock'],
   [/^(?:Math\.random|(?:node:)?crypto\.randomInt|random)$/, 'random'],
   [/hostname$/i, 'host'],
 ];

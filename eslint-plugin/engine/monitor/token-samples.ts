@@ -68,14 +68,21 @@ function sample(value: Value, request: string, depth: number): Sample {
   }
 }
 
-/** Only `Math.random()` and `randomUUID()` have a format that is known. */
+/** Each `x` is a random digit. Version 7 starts with the time, which is nearly the same for competing requests. */
+const UUID_FORMATS = new Map([
+  ['randomUUID', 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'],
+  ['randomUUIDv7', '01a0000x-0000-7xxx-8xxx-xxxxxxxxxxxx'],
+]);
+
+/** Only `Math.random()`, `randomUUID()` and `randomUUIDv7()` have a format that is known. */
 function generate({ source, site, outcomes }: Fresh, seed: string): Sample {
   if (source === 'random' && site?.type === 'CallExpression' && receiverName(site) === 'Math')
     return fractionFor(seed);
   if (outcomes !== undefined && Number.isFinite(outcomes))
     return new Opaque(String(Math.floor(fractionFor(seed) * outcomes)));
-  if (!site || lastName(site) !== 'randomUUID') return new Opaque(seed);
-  return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replaceAll('x', (_, at: number) =>
+  const format = site && UUID_FORMATS.get(lastName(site));
+  if (!format) return new Opaque(seed);
+  return format.replaceAll('x', (_, at: number) =>
     Math.floor(fractionFor(`${at} ${seed}`) * 16).toString(16),
   );
 }

@@ -32,6 +32,10 @@ export default defineRule({
       en: 'redlock needs an ioredis client: {{client}} of {{library}} has no `evalsha()`, so every acquire fails.',
       zh: 'redlock 需要 ioredis 的客户端：{{library}} 的 {{client}} 没有 `evalsha()`，所以每次加锁都会失败。',
     },
+    missingAwait: {
+      en: 'This `using` lacks an `await`: it throws, and {{key}} stays locked until its TTL ends. Write `await using lock = await …`.',
+      zh: '这个 `using` 缺少 `await`：它会抛出异常，{{key}} 会一直锁到 TTL 结束。请写成 `await using lock = await …`。',
+    },
     missingKey: {
       en: '`keepLease` needs the key of the lock as its second argument: this call throws, and nothing renews the lock.',
       zh: '`keepLease` 的第二个参数必须是锁的键：这次调用会抛出异常，锁也不会续期。',
@@ -69,6 +73,10 @@ export default defineRule({
     // A frontend writes the calls of other languages in forms of its own choice.
     if (language) return;
     for (const { reportedCall, lock, finding } of locks.findingsOf('missingMethod')) {
+      if (finding.site.type === 'VariableDeclaration') {
+        report({ node: finding.site, lock, messageId: 'missingAwait', data: {} });
+        continue;
+      }
       const { callee } = reportedCall.call;
       const library = finding.keyState.acquire.library ?? '';
       const method = callee.type === 'MemberExpression' ? callee.property : callee;

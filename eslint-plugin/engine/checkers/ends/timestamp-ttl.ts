@@ -29,9 +29,9 @@ function hasGuessedUnit({ name, library, written }: Command): boolean {
   return !!options && !namesDuration(options);
 }
 
-/** Operations that convert or round a time, and leave it one. */
+/** Operations that convert, round or shift a time, and leave it one. */
 const KEEPS_TIME =
-  /^(?:Math\.(?:ceil|floor|round|trunc)|Number|String|getTime|new Date|parseInt|toString|unary \+|unix|valueOf)$/;
+  /^(?:Math\.(?:ceil|floor|round|trunc)|Number|String|getTime|new Date|parseInt|toString|unary \+|unix|valueOf|add|toInstant)$/;
 
 /** The factor by which the current time in milliseconds enters a number. NaN if an unknown is subtracted, which may be another time. */
 function weightOfNow(given: Value, depth = 8): number {
@@ -64,4 +64,4 @@ const isWallClock = ({ source, site }: Fresh): boolean =>
   source === 'clock' &&
   (site?.type === 'NewExpression' ||
     (site?.type === 'CallExpression' &&
-      (receiverName(site) === 'Date' || /^(?:dayjs|moment)$/.test(lastName(site)))));
+      (/^(?:Date|Now)$/.test(receiverName(site)) || /^(?:dayjs|moment)$/.test(lastName(site)))));

@@ -4,7 +4,15 @@ import { localSite } from '../../explore/sites.ts';
 import { isClock, isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.ts';
 import { isWrite, queriesOf, someInput } from '../../models/databases/queries.ts';
 import { patternOf, sharedPattern } from '../../models/redis/keys.ts';
-import { ancestorsInFunction, ancestorsOf, contains, isFunction, lastName, type Node } from '../../syntax.ts';
+import {
+  ancestorsInFunction,
+  ancestorsOf,
+  contains,
+  isFunction,
+  lastName,
+  receiverName,
+  type Node,
+} from '../../syntax.ts';
 import { acquireSite, reportOrder, type Section } from '../section/section.ts';
 
 export function checkPrivateKey(section: Section): void {
@@ -62,7 +70,7 @@ function namesResource(fresh: Fresh, { traces, keyState }: Section): boolean {
 }
 
 const CONVERSION =
-  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|isoformat|[uU]nix\w*|toEpochMilli|timestamp|JSON\.stringify|join|hex|update|(?:hex)?digest|md5|sha\d+|to(?:Lower|Upper)Case)$/;
+  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|toInstant|isoformat|[uU]nix\w*|toEpochMilli|timestamp|JSON\.stringify|join|hex|update|(?:hex)?digest|md5|sha\d+|to(?:Lower|Upper)Case)$/;
 const TRUNCATION = /^(?:slice|substring|substr|replace(?:All)?|(?:Math\.)?(?:floor|round))$/;
 
 /** A random number from a smaller range picks a shard. */
@@ -83,11 +91,14 @@ function distinctInputs(value: Value): readonly Value[] | null {
 
 /** Narrower than the platform model, which also treats `user.getUuid()` and `new ObjectId(id)` as fresh. */
 const GENERATOR =
-  /^(?:random(?:UUID|Bytes|String)?|(?:gen|make|new|create)\w*id|(?:generate|new|create)?(?:uuid)?(?:v?[147])?|ulid|nanoid|cuid|now|Date|dayjs|moment|hrtime|bigint)$/i;
+  /^(?:random(?:UUID(?:v7)?|Bytes|String)?|(?:gen|make|new|create)\w*id|(?:generate|new|create)?(?:uuid)?(?:v?[147])?|ulid|nanoid|cuid|now|Date|dayjs|moment|hrtime|bigint|instant|\w+DateTimeISO)$/i;
 
 function isGenerated({ id, site, source }: Fresh, { keyState, baselineTrace }: Section): boolean {
   if (!site || !('callee' in site) || !GENERATOR.test(lastName(site.callee))) return false;
-  if (site.arguments.some(({ type }) => source === 'clock' || type !== 'Literal')) return false;
+  // The argument of a clock is another time, except in `Temporal.Now`, which takes a time zone.
+  const isFixedBy = ({ type }: Node): boolean =>
+    source === 'clock' ? receiverName(site) !== 'Now' : type !== 'Literal';
+  if (site.arguments.some(isFixedBy)) return false;
   const reached = [...baselineTrace.run.reachedCalls];
   // `date.setMinutes(0, 0, 0)` rounds in place.
   const rounds = (call: Node): boolean => /^set(?:UTC)?(?:Hours|Minutes|Seconds)$/.test(lastName(call));

@@ -100,7 +100,7 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   if (named) return named;
   // `promisify(client.del)`, `client.del.bind(client)`
   if (name === 'promisify' || name === 'bind') return roleOfMethod(call);
-  const delegated = delegatedMethod(call);
+  const delegated = delegatedMethod(call) ?? findAppliedCommand(call, name);
   if (delegated !== null) return roleOfName(delegated);
   if (takesField(call, name)) return 'acquire';
   if (sendsDataCommand(call)) return null;
@@ -139,6 +139,15 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
     default:
       return roleOfName(name);
   }
+}
+
+/** The `set` of `client.set.apply(client, words)`, `client.set.call(client, …)` and `Reflect.apply(client.set, client, words)`. */
+function findAppliedCommand(call: TSESTree.CallExpression, name: string): string | null {
+  if (name !== 'apply' && name !== 'call') return null;
+  const [first] = call.arguments;
+  const receiver = receiverName(call);
+  const method = receiver === 'Reflect' && first ? lastName(unwrapExpression(first)) : receiver;
+  return specOfMethod(method) ? method : null;
 }
 
 /** True for HSETEX with FNX, as a method or as a raw command. */

@@ -1,7 +1,7 @@
 /** Methods of Map, Set, WeakMap and WeakSet. */
 import { callValue } from '../calls.ts';
 import { bool, fingerprintAll, listOf, UNDEFINED, unknown, type Collection, type Value } from '../values.ts';
-import type { Method, Methods } from './index.ts';
+import type { CallSite, Method, Methods } from './index.ts';
 
 /** Wraps a mutating method. After a loop of unknown length, the receiver may hold further items. */
 const mutating =
@@ -35,14 +35,32 @@ const listEntries = (
   pick: (entry: readonly [Value, Value]) => Value,
 ): Value => listOf(`${view}:${self.id}`, [...self.entries.values()].map(pick), self.open);
 
+const get = (self: Collection, [key = UNDEFINED]: readonly Value[]): Value =>
+  self.entries.get(key.id)?.[1] ?? failedLookup(self, key, UNDEFINED);
+
+const has = (self: Collection, [key = UNDEFINED]: readonly Value[]): Value =>
+  self.entries.has(key.id) ? bool(true) : failedLookup(self, key, bool(false));
+
+const set = mutating((self, [key = UNDEFINED, value = UNDEFINED]) => {
+  self.entries.set(key.id, [key, value]);
+  return self;
+});
+
+/** `if (!map.has(key)) map.set(key, create()); return map.get(key)` */
+function getOrCreate(self: Collection, key: Value, create: () => Value, callSite: CallSite): Value {
+  if (!callSite.scope.run.decide(has(self, [key]), false, callSite.site))
+    set(self, [key, create()], callSite);
+  return get(self, [key]);
+}
+
 export const COLLECTION: Methods<Collection> = {
-  get: (self, [key = UNDEFINED]) => self.entries.get(key.id)?.[1] ?? failedLookup(self, key, UNDEFINED),
-  has: (self, [key = UNDEFINED]) =>
-    self.entries.has(key.id) ? bool(true) : failedLookup(self, key, bool(false)),
-  set: mutating((self, [key = UNDEFINED, value = UNDEFINED]) => {
-    self.entries.set(key.id, [key, value]);
-    return self;
-  }),
+  get,
+  has,
+  set,
+  getOrInsert: (self, [key = UNDEFINED, value = UNDEFINED], callSite) =>
+    getOrCreate(self, key, () => value, callSite),
+  getOrInsertComputed: (self, [key = UNDEFINED, fn = UNDEFINED], callSite) =>
+    getOrCreate(self, key, () => callValue(fn, null, [key], callSite.site, callSite.scope), callSite),
   add: mutating((self, [item = UNDEFINED]) => {
     self.entries.set(item.id, [item, item]);
     return self;

@@ -23,7 +23,7 @@ import {
 } from '../values.ts';
 import { errorPrototype, isError, makeError } from './errors.ts';
 import { FORMATS } from './formats.ts';
-import { itemsIn } from './functions.ts';
+import { apply, itemsIn } from './functions.ts';
 import { callHost } from './host.ts';
 import type { CallSite } from './index.ts';
 import { LIST, newList } from './lists.ts';
@@ -167,6 +167,7 @@ const CALLS: Readonly<Record<string, Global>> = {
   'Object.seal': ([of = UNDEFINED]) => of,
   'Object.setPrototypeOf': ([of = UNDEFINED, proto = NULL]) => inherit(of, proto),
   'Object.values': onEntries((_, value) => value),
+  'Reflect.apply': ([fn = UNDEFINED, ...args], callSite) => apply(fn, args, callSite),
   'JSON.parse': ([of = UNDEFINED]) => {
     if (of.kind !== 'unknown') return undefined;
     if (of.name === 'JSON.stringify') return of.from[0];

@@ -5,7 +5,7 @@ import { isUnknownKey } from '../keys.ts';
 import type { Scope } from '../scope.ts';
 import { constant, NULL, unknown, type Value } from '../values.ts';
 import { COLLECTION } from './collections.ts';
-import { BORROWED, FUNCTION } from './functions.ts';
+import { BORROWED, FUNCTION, UNREAD_METHOD } from './functions.ts';
 import { LIST, LIST_OF_ANYTHING } from './lists.ts';
 import { OBJECT } from './objects.ts';
 import { PROMISE } from './promises.ts';
@@ -25,8 +25,8 @@ export type Method<Self extends Value = Value> = (
 
 export type Methods<Self extends Value> = Readonly<Record<string, Method<Self>>>;
 
-/** An unknown receiver of one of these methods is assumed to be an array or a promise. */
-const ANYTHING: Methods<Value> = { ...LIST_OF_ANYTHING, ...PROMISE };
+/** An unknown receiver of one of these methods is assumed to be an array, a promise or a function. */
+const ANYTHING: Methods<Value> = { ...LIST_OF_ANYTHING, ...PROMISE, ...UNREAD_METHOD };
 
 function methodsOf(self: Value): Methods<never> | undefined {
   switch (self.kind) {

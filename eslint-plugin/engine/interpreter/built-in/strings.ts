@@ -6,6 +6,7 @@ import {
   computedBy,
   concat,
   constant,
+  isClock,
   isNullish,
   MAX_STRING_LENGTH,
   unknown,
@@ -58,6 +59,8 @@ export function stringMethod(self: Value, name: string): Method | undefined {
   return (of, args, callSite) => {
     const result = args.some(isLong) ? null : evaluateNatively(of, name, args, callSite);
     if (result) return result;
+    // The options of `Temporal`, such as `{ smallestUnit: 'minute' }`, may cut a time short.
+    if (isClock(of) && args[0]?.kind === 'object') return computedBy(`${of.id}.format()`, 'format', [of]);
     if (IDENTITY_PRESERVING.has(name)) return of;
     if (of.kind === 'template' && CHANGES_CASE.test(name))
       return concat(

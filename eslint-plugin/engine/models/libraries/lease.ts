@@ -2,7 +2,7 @@
 import { tracked } from '../../caches.ts';
 import { callValue } from '../../interpreter/calls.ts';
 import { raise } from '../../interpreter/flow.ts';
-import { ASYNC_DISPOSE } from '../../interpreter/keys.ts';
+import { ASYNC_DISPOSE, DISPOSE } from '../../interpreter/keys.ts';
 import { fulfilled, pending, rejected, whenReady } from '../../interpreter/promises.ts';
 import type { ExternalCall } from '../../interpreter/run.ts';
 import {
@@ -202,6 +202,7 @@ export class Lease {
       if (acquireCall.site !== keyState.acquire.site)
         yield ['letExpire', nativeFunction('letExpire', () => UNDEFINED)];
       yield act(ASYNC_DISPOSE, 'delete');
+      yield [DISPOSE, UNDEFINED];
       const held = nativeFunction('held', () => ((keyState.lossChecked = true), bool(!this.isLost)));
       yield ['held', { kind: 'accessor', id: 'held', get: held, set: null }];
     }

@@ -283,6 +283,11 @@ const OF_RULES: Readonly<Record<string, Row | 'commands'>> = {
     'pass the script what it reads, in KEYS and ARGV',
     '通过 KEYS 和 ARGV 传入脚本要读取的值',
   ),
+  missingAwait: row(
+    'awaitUsing',
+    'write `await using`, and await the acquire',
+    '写成 `await using`，并 await 加锁调用',
+  ),
   missingKey: row('passKey', 'pass the key of the lock after its token', '在令牌之后传入锁的键'),
   mixedDialects: DIALECT,
   onlyFirstKey: DIALECT,

@@ -15,7 +15,7 @@ const RELEVANT_UTILITY = [
   // A guard such as `ensure(isHeld)`, and a wrapper that turns a rejection into a value.
   /\((\w+)\b[^()]{0,80}\)[^;]{0,80}\{\s*if\s*\(!\1\)[\s{]*(?:throw|console)\b/,
   /\bcatch\s*\((\w+)\b[^()]*\)\s*\{\s*return\s*[[{][^;]{0,40}\b\1\b/,
-  /(?:\breturn|=>|(?<![=!])=)\s*['"`]|Date\.now|process\.pid|hostname|random|uuid/i,
+  /(?:\breturn|=>|(?<![=!])=)\s*['"`]|Date\.now|Temporal\.Now|process\.pid|hostname|random|uuid/i,
   /(?:\breturn|=>)\s*\(?\{\s*\w+:\s*true\b/,
   /\.(?:del|unlink)\(|:\*['"`]/,
 ];
