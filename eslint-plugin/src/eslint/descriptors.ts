@@ -1,7 +1,7 @@
 /** Turns a report into what ESLint's `context.report` takes. */
 import type { Rule } from 'eslint';
-import { SUGGESTIONS } from '../fixes/index.ts';
 import type { Edit, Rewrite } from '../fixes/result.ts';
+import { SUGGESTIONS } from '../fixes/texts/titles.ts';
 import type { Message } from '../rules/define-rule.ts';
 import { RULE_DEFINITIONS } from '../rules/index.ts';
 import { inLanguage, type Text, type Texts } from '../support/text.ts';

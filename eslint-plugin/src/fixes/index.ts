@@ -5,4 +5,3 @@ export { areIndependent, chainFixes } from './plan/footprint.ts';
 export { findForeignChange, hasRequestsElsewhere } from './plan/one-file.ts';
 export { fixedRace } from './race.ts';
 export type { FixRequest } from './request.ts';
-export { SUGGESTIONS } from './texts/titles.ts';

@@ -1,11 +1,11 @@
 /** The flags of `lockproof check`. */
 import { availableParallelism } from 'node:os';
+import { PRESETS, type Preset } from '../../workspace/settings.ts';
 import type { Call } from '../command.ts';
 import { Problem, type COMMON, type Options } from '../shared/command.ts';
 import type { Texts } from '../texts.ts';
 import { ruleName } from './result.ts';
 
-const PRESETS = ['recommended', 'strict', 'all'] as const;
 const THRESHOLDS = ['error', 'warning', 'undecided'] as const;
 const JSON_FORMATS = ['json', 'sarif', 'gitlab'] as const;
 const FORMATS = ['text', 'agent', 'github', ...JSON_FORMATS] as const;
@@ -53,7 +53,7 @@ export interface CheckOptions extends Pick<Flags, 'baseline' | 'since'> {
   /** Undefined selects all languages. */
   readonly languages: readonly string[] | undefined;
   /** Undefined leaves the choice to the configuration. */
-  readonly preset: (typeof PRESETS)[number] | undefined;
+  readonly preset: Preset | undefined;
   /** The only rules to run, without their prefix. Undefined leaves the choice to the preset. */
   readonly rules: readonly string[] | undefined;
   /** That of the standard output. */

@@ -91,7 +91,7 @@ function findRemedy(name: Obligation | undefined, gap: Gap | undefined): Text {
 const wordRemedy = (remedy: Text, path: string, language: keyof Text): string =>
   fill(remedy[language], { lock: annotationFor(path, 'lock'), notALock: annotationFor(path, 'not-a-lock') });
 
-export interface Doubt {
+interface Doubt {
   /** What the analysis cannot tell, without a full stop. */
   readonly reason: string;
   /** The code that the reason speaks of. Null if it speaks of the key. */

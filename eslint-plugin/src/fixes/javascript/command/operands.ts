@@ -19,7 +19,6 @@ const MAX_LEASE_MS = 100 * 365 * 24 * 3_600_000;
 export interface Ttl {
   /** An expression in milliseconds. */
   readonly text: string;
-  readonly identity: string;
   readonly suitsLease: boolean;
   /** The operand as the command has it. */
   readonly node: Node;
@@ -49,15 +48,13 @@ export function ttlOf({
   const unit = ofExpire ?? options.ttl?.unit;
   const node = liftOperand(ofExpire ? args[0] : options.ttl?.node, wrappers);
   if (!node || options.hidden || (unit !== 's' && unit !== 'ms') || args.length > 1) return null;
-  const identity = identityOf(evaluateString(node));
-  const ms = Number(identity) * (unit === 's' ? 1000 : 1);
+  const ms = Number(identityOf(evaluateString(node))) * (unit === 's' ? 1000 : 1);
   if (ms <= 0) return null;
   const fromSeconds = (): string =>
     unwrap(node).type === 'Literal' ? String(ms) : `${writeFactor(node)} * 1000`;
   return {
     text: unit === 'ms' ? (writeNumber(node) ?? textOf(node)) : fromSeconds(),
     node,
-    identity: Number.isNaN(ms) ? identity + unit : String(ms),
     suitsLease: Number.isNaN(ms)
       ? unit === 's' && hasType(node, 'number', 'string')
       : ms >= MIN_LEASE_MS && ms <= MAX_LEASE_MS,
