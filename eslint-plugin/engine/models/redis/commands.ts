@@ -166,9 +166,16 @@ const persist: Handler = ([key = NULL], { server, command, range }) => {
   return ONE;
 };
 
+/**
+ * Tells the reads of one key apart. The command's number would do that too, but a request that retries its acquire would then seem to read
+ * other data than one that gets the lock at once.
+ */
+const countUses = ({ id }: Value, { server }: CommandContext): number =>
+  server.commands.filter(({ effects }) => effects.some(({ key }) => key.id === id)).length;
+
 /** The contents of a key that this run has not written. */
-const found = (key: Value, { command }: CommandContext): Value =>
-  unknown(`stored(${key.id})#${command.number}`, 'result', { name: 'get', from: [key] });
+const found = (key: Value, context: CommandContext): Value =>
+  unknown(`stored(${key.id})#${countUses(key, context)}`, 'result', { name: 'get', from: [key] });
 
 function read(key: Value, { server, command, range }: CommandContext): KeyState | null {
   const keyState = server.findContended(command, key, ONE);
@@ -235,7 +242,7 @@ const timeLeft: Handler = ([key = NULL], context) => {
   // A clock value is unknown but positive.
   return keyState
     ? fresh('clock', `ttl(${key.id})#${command.number}`, 'perRequest')
-    : unknown(`ttl(${key.id})#${command.number}`, 'result', { name: 'ttl', from: [key] });
+    : unknown(`ttl(${key.id})#${countUses(key, context)}`, 'result', { name: 'ttl', from: [key] });
 };
 
 const withExpiry =
