@@ -8,6 +8,7 @@ import { findGuess } from '../checkers/guesses/index.ts';
 import { idOfCaller } from '../checkers/lifetime/index.ts';
 import type { FindingCollector } from '../checkers/result/collector.ts';
 import type { Sighting } from '../checkers/result/findings.ts';
+import { findClosingCallback } from '../checkers/section/closing-callback.ts';
 import { openSection, siteIn, type Section } from '../checkers/section/section.ts';
 import { isTokenAdvice } from '../lock/token-sources.ts';
 import { isLock, type ClassifiedKey } from '../classify/index.ts';
@@ -120,9 +121,11 @@ function groupByRequest(keys: readonly ClassifiedKey[], collector: FindingCollec
   );
   const overlapped = new Set([...collector.overlaps.keys()].map(({ acquire }) => localSite(acquire)));
   const seen = new Set<string>();
-  const isNew = ({ owner, release, keyState: { acquire } }: Section): boolean => {
+  const isNew = (path: Section): boolean => {
+    const { owner, release, keyState } = path;
     if (!owner?.fn || !release) return false;
-    const sites = [localSite(acquire), siteIn(owner, acquire), siteIn(owner, release)];
+    const closer = findClosingCallback(path)?.call ?? owner;
+    const sites = [localSite(keyState.acquire), siteIn(owner, keyState.acquire), siteIn(closer, release)];
     return seen.size < seen.add(sites.map(({ range }) => range.join()).join()).size;
   };
   return [...groups.values()].map((paths) => {

@@ -7,8 +7,9 @@ import type { TraceEvent } from '../../interpreter/run.ts';
 import type { Activation } from '../../interpreter/scope.ts';
 import { runContended } from '../../lock/contended-run.ts';
 import type { Command, KeyState } from '../../models/redis/server.ts';
-import { ancestorsOf, isInErrorHandler, isLoop, type Node } from '../../syntax.ts';
+import { ancestorsOf, contains, isInErrorHandler, isLoop, type Node } from '../../syntax.ts';
 import type { Report } from '../context.ts';
+import { findCallbackAround, findClosingCallback } from '../section/closing-callback.ts';
 import { describeOrder, isUnderLock, siteIn, type Section } from '../section/section.ts';
 import { isWaitedFor, mayBePace } from '../section/waiting.ts';
 
@@ -34,8 +35,12 @@ function describeProcessExit(section: Section): Report | undefined {
     : undefined;
 }
 
-export const describeEarlyExit = (site: Node, faultTrace: Trace, section: Section): Report | undefined =>
-  excludesOthers(section) ? describeOrder(section, { defect: 'leavesLocked', site, faultTrace }) : undefined;
+export function describeEarlyExit(site: Node, faultTrace: Trace, section: Section): Report | undefined {
+  if (!excludesOthers(section)) return undefined;
+  const { call } = findClosingCallback(section) ?? {};
+  const holder = call?.fn && contains(call.fn, site) ? call : section.owner;
+  return describeOrder({ ...section, owner: holder }, { defect: 'leavesLocked', site, faultTrace });
+}
 
 /**
  * The finding for a request that releases its lock if the work fails, but not if it succeeds. It is reported only if other requests
@@ -58,11 +63,15 @@ export function describeFailure(call: TraceEvent, failed: Section, section: Sect
   if (faultTrace.run.exit) return describeProcessExit(failed);
   if (!excludesOthers(section)) return undefined;
   const exit = matchingCall(owner, held.acquire)?.exit;
+  const callback = findCallbackAround(locateEvent(call), section);
   const leak =
     exit?.type === 'ReturnStatement' && isInErrorHandler(exit)
       ? { defect: 'leavesLocked' as const, site: exit }
-      : { defect: 'throwsLocked' as const, site: siteIn(owner, keyState.acquire) };
-  return describeOrder(section, { ...leak, faultTrace }, { counterpart: siteIn(owner, locateEvent(call)) });
+      : { defect: 'throwsLocked' as const, site: callback?.givenAt ?? siteIn(owner, keyState.acquire) };
+  // From the owner, one call leads to both the failure and the release in a callback.
+  const holder = callback?.call ?? owner;
+  const counterpart = siteIn(holder, locateEvent(call));
+  return describeOrder({ ...section, owner: holder }, { ...leak, faultTrace }, { counterpart });
 }
 
 /** The statement by which a path leaves the owner, or its loop, other than the releasing path does. */

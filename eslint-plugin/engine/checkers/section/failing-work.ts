@@ -16,6 +16,7 @@ import {
   type Node,
 } from '../../syntax.ts';
 import { isMethodOfReply } from '../guesses/opaque-tests.ts';
+import { findClosingCallback } from './closing-callback.ts';
 import { replayWithFault } from './replays.ts';
 import { acquireSite, isUnderLock, openSection, type Section } from './section.ts';
 
@@ -28,6 +29,15 @@ export function listFallibleCalls(section: Section): TraceEvent[] {
       callsBelow(owner, command).filter(({ fn }) => fn?.parent.type !== 'CallExpression'),
     ),
   );
+  const callback = findClosingCallback(section);
+  const isOwn = (event: TraceEvent, index: number): boolean => {
+    const inner = locateEvent(event);
+    const isInCallback = !!callback?.work.some(({ start: at }) => at === index);
+    return (
+      (isInCallback || isUnderLock(section, inner, index)) &&
+      !callsBelow(callback && isInCallback ? callback.call : owner, inner).some((call) => helpers.has(call))
+    );
+  };
   // `await timed(acquire())` fails only as the acquire does.
   const wrapsCommand = ({ site }: TraceEvent): boolean =>
     [keyState.acquire, release].some(({ callStack }) => callStack.some((call) => call.parent === site));
@@ -38,8 +48,7 @@ export function listFallibleCalls(section: Section): TraceEvent[] {
         mayFail(event) &&
         !isMethodOfReply(event, keyState.acquire) &&
         !wrapsCommand(event) &&
-        isUnderLock(section, locateEvent(event), start + offset) &&
-        !callsBelow(owner, locateEvent(event)).some((call) => helpers.has(call)),
+        isOwn(event, start + offset),
     );
 }
 

@@ -7,6 +7,7 @@ import {
   findOtherExit,
 } from '../../checkers/exits/lock-leak.ts';
 import { isAcquiredInside } from '../../checkers/protection/nested-acquire.ts';
+import { findCallbackAround } from '../../checkers/section/closing-callback.ts';
 import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.ts';
 import { siteIn, type Section } from '../../checkers/section/section.ts';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.ts';
@@ -129,8 +130,7 @@ const MAX_FAILING_CALLS = 4;
 function judgeFailures(path: Section): Outcome[] {
   const { baselineTrace, owner, skips } = path;
   const { program, hasThreads, receivers } = baselineTrace.context;
-  const isOfOtherFile = !contains(program, owner?.fn ?? program);
-  if (hasThreads && isOfOtherFile) return [];
+  if (hasThreads && !contains(program, owner?.fn ?? program)) return [];
   const fallible = listFallibleCalls(path);
   const work = fallible.filter((call) => !isInCleanUp(call, path));
   const calls = (work.length > 0 || hasThreads ? work : fallible).filter(
@@ -138,13 +138,16 @@ function judgeFailures(path: Section): Outcome[] {
       !isAlwaysReleasedAfter(siteIn(owner, locateEvent(call)), path) &&
       !receivers.host?.catchesEveryError(call.site),
   );
-  const regions = calls.map((call) => catchAround(call.site) ?? tryAround(siteIn(owner, locateEvent(call))));
+  const regions = calls.map((call) => findRegion(call, path));
   const chosen = calls
     .filter((_, index) => regions.indexOf(regions[index]) === index)
     .slice(0, MAX_FAILING_CALLS);
   // Without its rule, a leak after a failure would be accepted, so it needs no run.
   if (skips.has('throwsLocked')) return chosen.length > 0 ? [{ basis: 'retryDelay', path }] : [];
-  return chosen.flatMap((call) => judgeFailure(call, path, isOfOtherFile));
+  return chosen.flatMap((call) => {
+    const holder = findCallbackAround(locateEvent(call), path)?.call ?? owner;
+    return judgeFailure(call, path, !contains(program, holder?.fn ?? program));
+  });
 }
 
 /** A failure in the `finally` skips the release too. Without other work, `judgeFailures` has made these calls fail. */
@@ -162,6 +165,15 @@ function judgeCleanUps(path: Section): Outcome[] {
         )
       : [{ basis: 'cleanUpSucceeds', path, site: localSiteOf(site, path) }],
   );
+}
+
+/** The error handling that a call is under. A `try` around a callback may have ended when that is called. */
+function findRegion(call: TraceEvent, path: Section): Node | undefined {
+  const { call: callback } = findCallbackAround(locateEvent(call), path) ?? {};
+  const region = catchAround(call.site) ?? tryAround(siteIn(callback ?? path.owner, locateEvent(call)));
+  const isInner =
+    !!region && !!callback?.fn && (contains(callback.fn, region) || !contains(callback.fn, call.site));
+  return callback?.fn && !isInner ? callback.fn : region;
 }
 
 const tryAround = (node: Node): Node | undefined =>

@@ -1,7 +1,9 @@
 /** Reads from the syntax by which statements a request can leave a critical section before its release. */
 import { tracked } from '../../caches.ts';
+import { findClosingCallback } from '../../checkers/section/closing-callback.ts';
 import type { Section } from '../../checkers/section/section.ts';
 import { callsBelow, callStack, siteWithin } from '../../explore/call-stack.ts';
+import type { Activation } from '../../interpreter/scope.ts';
 import {
   alwaysExits,
   childrenOf,
@@ -24,17 +26,19 @@ export interface Stretch {
 }
 
 /**
- * The lock's owner, and the inline callbacks through which it releases, as in `work().then(() => release())`. A caller of the owner may
- * have written them, as in `withLock(key, (done) => …)`.
+ * The lock's owner, its closing callback, and the inline callbacks through which it releases, as in `work().then(() => release())`. A
+ * caller of the owner may have written them, as in `withLock(key, (done) => …)`.
  */
-export function listStretches({ owner, release, keyState: { acquire } }: Section): Stretch[] {
+export function listStretches(section: Section): Stretch[] {
+  const { owner, release, keyState } = section;
   if (!owner?.fn || !release) return [];
   const authors = callStack({ activation: owner }).flatMap(({ fn }) => fn ?? []);
-  const callbacks = callsBelow(owner, release).filter(
-    ({ fn }) => fn?.parent.type === 'CallExpression' && authors.some((author) => contains(author, fn)),
-  );
+  const isInline = ({ fn }: Activation): boolean =>
+    fn?.parent.type === 'CallExpression' && authors.some((author) => contains(author, fn));
+  const closing = findClosingCallback(section)?.call;
+  const callbacks = callsBelow(owner, release).filter((call) => call === closing || isInline(call));
   return [owner, ...callbacks].flatMap((call) => {
-    const start = call === owner ? siteWithin(call, acquire).range[1] : 0;
+    const start = call === owner ? siteWithin(call, keyState.acquire).range[1] : 0;
     return call.fn ? { fn: call.fn, start, release: siteWithin(call, release) } : [];
   });
 }
