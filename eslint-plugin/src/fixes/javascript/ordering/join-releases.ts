@@ -38,7 +38,6 @@ import {
 } from '../text/edits.ts';
 import { Names } from '../text/names.ts';
 import {
-  canRunInFinally,
   endOfRelease,
   findStartOfWork,
   listCallsTo,
@@ -50,11 +49,10 @@ const partsOf = (release: Node): Node[] => [...new Set([release, endOfRelease(re
 const codeOf = (release: Node): string =>
   lines(...partsOf(release).map((part) => asCode(textOf(part), part)));
 
-export function joinReleases({ file, finding, lock }: FixRequest): DraftEdit[] | null {
-  const sent = finding?.details?.release;
-  const model = sent && statementOf(sent);
-  const fn = model && functionOf(model);
-  if (!finding || !lock || !fn || !canRunInFinally(sent)) return null;
+/** @param model the statement of the reported release */
+export function joinReleases({ file, finding, lock }: FixRequest, model: Node): DraftEdit[] | null {
+  const fn = functionOf(model);
+  if (!finding || !lock || !fn) return null;
   const acquire = finding.keyState.acquire.callStack.find((call) => functionOf(call) === fn);
   const releases = nodesIn(fn.body).filter(
     (node) => node.type === model.type && codeOf(node) === codeOf(model),
@@ -93,7 +91,10 @@ export function joinReleases({ file, finding, lock }: FixRequest): DraftEdit[] |
 
 /** The statements from the successful acquire to the last release. Empty unless their normal end releases the lock. */
 function findWork(acquire: CallExpression, release: Node, releases: readonly Node[]): Node[] {
-  const own = statementOf(acquire)?.parent;
+  const statements = [acquire, ...ancestorsOf(acquire)].filter(({ parent }) => statementsIn(parent));
+  // The acquire may have a `try` of its own.
+  const isBeside = ({ parent, type }: Node): boolean => type === 'TryStatement' && parent === release.parent;
+  const own = (statements.find(isBeside) ?? statementOf(acquire))?.parent;
   // Work that stands in `if (acquired) { … }` has a block of its own.
   const branch = [release, ...releases]
     .flatMap(ancestorsOf)
@@ -106,7 +107,7 @@ function findWork(acquire: CallExpression, release: Node, releases: readonly Nod
         outcomeAt(node, acquire) === true,
     );
   const body = statementsIn(branch ?? own) ?? [];
-  const rest = body.slice(branch ? 0 : findStartOfWork(body, [acquire]));
+  const rest = body.slice(branch ? 0 : findStartOfWork(body, [acquire], release));
   const end = rest.findLastIndex((statement) => releases.some((one) => contains(statement, one)));
   const closing = rest[end];
   if (!closing || !alwaysReleases(closing, releases)) return [];
@@ -125,6 +126,7 @@ function findWork(acquire: CallExpression, release: Node, releases: readonly Nod
 
 function alwaysReleases(statement: Node | null | undefined, releases: readonly Node[]): boolean {
   const holds = (part: Node | null | undefined): boolean => alwaysReleases(part, releases);
+  if (statement && releases.includes(statement)) return true;
   switch (statement?.type) {
     case 'BlockStatement':
       return statement.body.some(holds);
@@ -133,7 +135,7 @@ function alwaysReleases(statement: Node | null | undefined, releases: readonly N
     case 'TryStatement':
       return holds(statement.finalizer) || holds(statement.block);
     default:
-      return !!statement && releases.includes(statement);
+      return false;
   }
 }
 

@@ -1,7 +1,5 @@
 /** Wraps the work between an acquire and its release in `try`, and the release in `finally`. */
 import { contains, isFinallyBlock, isJump } from 'lockproof-engine/syntax';
-import { isLogStatement } from '../../../project/description/uses/check-branches.ts';
-import { isPure } from '../../../semantic/effects/purity.ts';
 import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.ts';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.ts';
 import type { Node, TSESTree } from '../../../support/types.ts';
@@ -11,37 +9,46 @@ import { startWithComments } from '../import/header.ts';
 import { lines, openBlockAt, replaceRange } from '../text/edits.ts';
 import { joinReleases } from './join-releases.ts';
 import {
-  canRunInFinally,
   endOfRelease,
   findStartOfWork,
   listCallsTo,
+  listMovableReleases,
   namesDeclaredBy,
   mayKeepForLaterRequest,
+  onlyLogs,
   onlyReleases,
 } from './work.ts';
 
 export function releaseInFinally(request: FixRequest): Draft | null {
-  const edits = wrapOnlyRelease(request) ?? joinReleases(request);
-  if (!edits) return null;
-  const release = request.finding?.details?.release;
-  const block = release && statementOf(release)?.parent;
-  // A `finally` shows that the lock is meant to be released after an error.
-  return block && isFinallyBlock(block) && onlyReleases(release)
-    ? { title: 'releaseInFinally', edits: tag('widenTry', edits) }
-    : { title: 'releaseInFinally', edits: tag('other', edits), caveats: [{ change: 'releasesOnError' }] };
+  const sent = request.finding?.details?.release;
+  const own = sent && statementOf(sent);
+  if (!sent || !own) return null;
+  const movable = listMovableReleases(sent);
+  // A release that stands in a `finally` already need not move.
+  for (const release of movable.length === 0 && tryThatOnlyRuns(own) ? [own] : movable) {
+    const edits =
+      wrapOnlyRelease(request, release) ??
+      (movable.includes(release) ? joinReleases(request, release) : null);
+    if (!edits) continue;
+    // A `finally` shows that the lock is meant to be released after an error.
+    return release.parent && isFinallyBlock(release.parent) && onlyReleases(sent)
+      ? { title: 'releaseInFinally', edits: tag('widenTry', edits) }
+      : { title: 'releaseInFinally', edits: tag('other', edits), caveats: [{ change: 'releasesOnError' }] };
+  }
+  return null;
 }
 
-function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | null {
-  const sent = finding?.details?.release;
-  const release = sent && statementOf(sent);
-  if (!finding || !lock || !sent || !release?.parent) return null;
+function wrapOnlyRelease({ file, finding, lock }: FixRequest, release: Node): DraftEdit[] | null {
+  if (!finding || !lock) return null;
   const existing = tryThatOnlyRuns(release);
-  if (!existing && !canRunInFinally(sent)) return null;
   const end = existing ?? release;
   const body = statementsIn(end.parent) ?? [];
-  const work = body.slice(findStartOfWork(body, finding.keyState.acquire.callStack), body.indexOf(end));
+  const acquires = finding.keyState.acquire.callStack;
+  const work = body.slice(findStartOfWork(body, acquires, release), body.indexOf(end));
   const [first] = work;
   if (!first || first.loc.start.line === end.loc.start.line) return null;
+  // A `try` with both the acquire and the work gets the `finally` itself.
+  if (acquires.some((call) => contains(first, call))) return null;
   const releases = listCallsTo('delete', lock);
   if (work.some((statement) => releases.some((call) => contains(statement, call)))) return null;
   if (mayKeepForLaterRequest(work, file, lock)) return null;
@@ -79,12 +86,6 @@ function tryThatOnlyRuns(release: Node): TSESTree.TryStatement | null {
     return null;
   const isAlone = statement.finalizer.body.every((other) => other === release || onlyLogs(other));
   return isAlone && !nodesIn(block).some(isJump) ? statement : null;
-}
-
-function onlyLogs(statement: Node): boolean {
-  if (statement.type !== 'IfStatement')
-    return statementsIn(statement)?.every(onlyLogs) ?? isLogStatement(statement);
-  return isPure(statement.test) && !statement.alternate && onlyLogs(statement.consequent);
 }
 
 function moveIntoTry(

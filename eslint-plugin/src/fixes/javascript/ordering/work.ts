@@ -3,6 +3,7 @@ import { alwaysExits, ancestorsOf, contains, isJump, isLoop } from 'lockproof-en
 import type { FileLock } from '../../../locks/index.ts';
 import { descriptionOf } from '../../../project/description/lock.ts';
 import { isPaired, withCallers, type Site } from '../../../project/description/sites/index.ts';
+import { isLogStatement } from '../../../project/description/uses/check-branches.ts';
 import type { OpenFile } from '../../../project/interfaces.ts';
 import { listPatterns } from '../../../project/key-search/spellings.ts';
 import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.ts';
@@ -12,7 +13,8 @@ import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.ts';
 import { functionOf } from '../../../semantic/syntax/ast.ts';
 import { PROJECT } from '../../../semantic/reach.ts';
 import { nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.ts';
-import { statementOf, statementsAfter } from '../../../semantic/syntax/statements.ts';
+import { statementOf, statementsAfter, statementsIn } from '../../../semantic/syntax/statements.ts';
+import { readsOfName } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { unlessDeclined } from '../../draft/index.ts';
 
@@ -44,7 +46,7 @@ export function onlyReleases(call: Node, logs: (call: Node) => boolean = isLogCa
 }
 
 /** A jump out of `finally` would discard the work's result or error. The move is never safe, so a logger may be known by its name. */
-export function canRunInFinally(call: Node): boolean {
+function canRunInFinally(call: Node): boolean {
   const statement = statementOf(call) ?? call;
   const end = endOfRelease(statement);
   const logs = (node: Node): boolean =>
@@ -54,8 +56,42 @@ export function canRunInFinally(call: Node): boolean {
   return isPlain && ![statement, end].flatMap(nodesIn).some(isJump);
 }
 
-/** The index after the acquire and after the test of its result; past the end if the `finally` could run without the lock. */
-export function findStartOfWork(body: readonly Node[], acquires: readonly Node[]): number {
+/** The statements that a `finally` may get to send a release: its own, and then each one around it that does nothing else. */
+export function listMovableReleases(call: Node): Node[] {
+  const statements: Node[] = [];
+  for (let at = canRunInFinally(call) ? statementOf(call) : null; at; at = findWrapper(at))
+    statements.push(at);
+  return statements;
+}
+
+/** The `if (mutex) { … }` or `try { … } catch { … }` around a release. */
+function findWrapper(release: Node): Node | null {
+  const block = release.parent;
+  const outer = block?.parent;
+  if (block?.type !== 'BlockStatement' || !outer || !statementsIn(outer.parent)) return null;
+  const isAlone = block.body.every(
+    (one) => one === release || one === endOfRelease(release) || onlyLogs(one),
+  );
+  const isGuard = outer.type === 'IfStatement' && !outer.alternate && isPure(outer.test);
+  const isCaught = outer.type === 'TryStatement' && outer.block === block && !outer.finalizer;
+  return isAlone && (isGuard || isCaught) && !nodesIn(outer).some(isJump) ? outer : null;
+}
+
+export function onlyLogs(statement: Node): boolean {
+  if (statement.type !== 'IfStatement')
+    return statementsIn(statement)?.every(onlyLogs) ?? isLogStatement(statement);
+  return isPure(statement.test) && !statement.alternate && onlyLogs(statement.consequent);
+}
+
+/** The names that refer to the variables which a statement assigns. */
+const namesAssignedBy = (statement: Node): Node[] =>
+  nodesOfType(statement, 'AssignmentExpression').flatMap(({ left }) => readsOfName(left));
+
+/**
+ * The index after the acquire and after the test of its result; past the end if the `finally` could run without the lock.
+ * @param release the statement that moves into the `finally`
+ */
+export function findStartOfWork(body: readonly Node[], acquires: readonly Node[], release: Node): number {
   const start = body.findIndex((statement) => acquires.some((call) => contains(statement, call)));
   const acquire = body[start];
   if (!acquire) return body.length;
@@ -63,13 +99,24 @@ export function findStartOfWork(body: readonly Node[], acquires: readonly Node[]
     (one) => one.type === 'CallExpression' && functionOf(one) === functionOf(acquire),
   );
   if (isLoop(acquire) && call?.type === 'CallExpression') return findEndOfRetries(body, start, call);
-  const results = namesDeclaredBy([acquire]);
+  const results = [...namesDeclaredBy([acquire]), ...namesAssignedBy(acquire)];
+  const isInTry = acquire.type === 'TryStatement';
+  // A `try` that has work too moves along with its acquire, if the release tests what that has returned.
+  if (
+    isInTry &&
+    call &&
+    nodesOfType(acquire.block, 'AwaitExpression').some(({ range }) => range[0] >= call.range[1])
+  ) {
+    const isGuarded = release.type === 'IfStatement' && results.some((name) => contains(release.test, name));
+    return isGuarded ? start : body.length;
+  }
   const isTest = (node: Node): boolean =>
     node.type === 'IfStatement' &&
     [...acquires, ...results].some((part) => contains(node.test, part)) &&
     alwaysExits(node.consequent);
   const test = body.findLastIndex(isTest);
   if (test >= 0) return test + 1;
+  if (isInTry) return start + 1;
   // Without a test, the acquire has to throw when it is refused.
   const isPlain =
     acquire.type === 'VariableDeclaration' ||
