@@ -24,4 +24,6 @@ export {
 } from './spares-successor/token-holders.ts';
 export { needsRenewalToWrite } from './protection/unrenewed-lease.ts';
 export { listUnmatchedReleases } from './result/homes.ts';
+export { listUnreadRecipients } from './exits/handover.ts';
+export { msOfTtl } from '../models/redis/commands.ts';
 export { mayDelete } from './releases/scripts.ts';

@@ -17,7 +17,7 @@ import { bindingsIn, importsOf } from './prescan/module-bindings.ts';
 import { setsIfAbsent } from './prescan/roles.ts';
 import { scanOf } from './prescan/scanned-files.ts';
 
-type ProjectReceiver =
+export type ProjectReceiver =
   { readonly file: SourceFile; readonly name: string } | { readonly file: SourceFile; readonly object: Node };
 
 export type Receiver = { readonly library: string } | ProjectReceiver;
@@ -28,6 +28,7 @@ export class Receivers {
   private readonly files: Files;
   readonly host: ReceiverHost | undefined;
   private readonly known = new Map<Node, readonly Receiver[]>();
+  private readonly recipients = new Map<Node, readonly Receiver[]>();
   private readonly inMemory = new Map<Node, boolean>();
 
   constructor(files: Files, host: ReceiverHost | undefined) {
@@ -38,11 +39,19 @@ export class Receivers {
   /** @param isImported the run knows that the value comes from a module, so no importer of the file provides it */
   find(file: Module, expression: Node, method: string, isImported: boolean): Receiver | null {
     const candidates = getOrInsert(this.known, expression, () => {
-      const resolved = this.resolve(file, expression, method);
+      const resolved = this.resolve(file, expression, method, 'acquireCalls');
       return resolved.length === 0 && !isImported ? this.findProvided(file, expression, method) : resolved;
     });
     const chosen = candidates.slice(0, -1).find((one) => file.run.decide(choiceOf(one), true, expression));
     return chosen ?? candidates.at(-1) ?? null;
+  }
+
+  /** The one object of the project behind a call that is given a lock's token, if it leads to Redis. A heartbeat acquires nothing. */
+  findRecipient(file: Module, expression: Node, method: string): Receiver | null {
+    const [only, another] = getOrInsert(this.recipients, expression, () =>
+      this.resolve(file, expression, method, 'relevantCalls'),
+    );
+    return only && !another ? only : null;
   }
 
   /** True for a method such as `del` of a store in the process. It cannot reach a key in Redis. */
@@ -59,13 +68,13 @@ export class Receivers {
     return this.unresolved.has(callee) && !!this.host?.resemblesHelper(callee);
   }
 
-  private resolve(file: SourceFile, expression: Node, method: string): Receiver[] {
+  private resolve(file: SourceFile, expression: Node, method: string, kind: CallKind): Receiver[] {
     const library = this.host?.libraryOf(expression, method);
     if (library) return [{ library }];
     for (const candidates of this.host?.candidatesOf(expression, method) ?? []) {
       const acquiring = candidates
-        .map((lineage) => lineage.flatMap((owner) => this.locate(file, owner, method)))
-        .filter((lineage) => lineage.some((each) => hasCalls(this.files, each, 'acquireCalls')));
+        .map((lineage) => lineage.flatMap((owner) => this.locate(file, owner, method, kind)))
+        .filter((lineage) => lineage.some((each) => hasCalls(this.files, each, kind)));
       if (acquiring.length === 0) continue;
       // An in-memory twin has lock methods too.
       const real =
@@ -81,18 +90,23 @@ export class Receivers {
   private findProvided(file: SourceFile, expression: Node, method: string): Receiver[] {
     if (isModelledCommand(canonicalName(method))) return [];
     const [only, another] = (this.host?.providersOf(expression, method) ?? [])
-      .flatMap((owner) => this.locate(file, owner, method))
+      .flatMap((owner) => this.locate(file, owner, method, 'acquireCalls'))
       .filter((each) => hasCalls(this.files, each, 'lockCalls'));
     return only && !another ? [only] : [];
   }
 
-  private locate(from: SourceFile, { source, name }: Owner, method: string): ProjectReceiver | [] {
+  private locate(
+    from: SourceFile,
+    { source, name }: Owner,
+    method: string,
+    kind: CallKind,
+  ): ProjectReceiver | [] {
     const file = source === null ? from : this.files.find(from.path, source);
     if (!file) return [];
     if (name !== null) return { file, name };
     const [only, another] = literalsWith(file.program, method)
       .map((object) => ({ file, object }))
-      .filter((each) => hasCalls(this.files, each, 'acquireCalls'));
+      .filter((each) => hasCalls(this.files, each, kind));
     return only && !another ? only : [];
   }
 }
@@ -114,13 +128,15 @@ export const literalsWith: (node: Node, method: string) => readonly Node[] = def
   listLiteralsWith,
 );
 
-type CallKind = 'acquireCalls' | 'lockCalls';
+type CallKind = 'acquireCalls' | 'lockCalls' | 'relevantCalls';
 
 const hasCalls = (files: Files, receiver: ProjectReceiver, kind: CallKind): boolean =>
   listCalls(files, receiver, kind).length > 0;
 
 function listCalls(files: Files, receiver: ProjectReceiver, kind: CallKind): readonly Node[] {
   const { program } = receiver.file;
+  // The method of `{ start }` may stand anywhere in the file. The run looks at the function itself before it calls it.
+  if (kind === 'relevantCalls') return [...scanOf({ files, program }).relevantCalls];
   const code =
     'object' in receiver
       ? codeOfLiteral(receiver.object)

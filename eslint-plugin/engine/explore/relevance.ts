@@ -7,7 +7,15 @@ import type { Module } from '../interpreter/module.ts';
 import type { ExternalCall, Externals } from '../interpreter/run.ts';
 import type { Scope } from '../interpreter/scope.ts';
 import { serviceOf } from '../interpreter/services.ts';
-import type { Class, Function, Instance, Value } from '../interpreter/values.ts';
+import {
+  hasFresh,
+  partsOf,
+  somePart,
+  type Class,
+  type Function,
+  type Instance,
+  type Value,
+} from '../interpreter/values.ts';
 import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.ts';
 import { Environment } from '../models/index.ts';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
@@ -39,6 +47,7 @@ import { mayBuildKey, mayFeedKey } from './prescan/key-builders.ts';
 import { passesGlobFor, sendsScan } from './prescan/purges.ts';
 import { scanOf } from './prescan/scanned-files.ts';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.ts';
+import type { ProjectReceiver } from './receivers.ts';
 import { haveSameClass } from './returned.ts';
 import type { AnalysisContext, OpaqueCall } from './trace.ts';
 
@@ -62,12 +71,12 @@ export class GuidedEnvironment extends Environment implements Externals {
       site.type === 'CallExpression' &&
       scanOf(scope.activation.module).relevantCalls.has(site) &&
       calledName(site) === name;
-    if (!mayBeLockCall) return this.callModel(call);
+    if (!mayBeLockCall) return this.callModel(call) ?? this.callRecipientOfToken(call);
     const method = unwrapExpression(site.callee);
     if (this.context.receivers.isInMemory(method, name)) return undefined;
     const result = this.callResolvedReceiver(call, method);
     if (!result) this.context.receivers.unresolved.add(method);
-    return result ?? this.callModel(call);
+    return result ?? this.callModel(call) ?? this.callRecipientOfToken(call);
   }
 
   /** Sends a lock operation on an unknown receiver, or an unknown method of an object, to the class or library that stands behind it. */
@@ -75,8 +84,7 @@ export class GuidedEnvironment extends Environment implements Externals {
     const { self, callee, name, args, site, scope } = call;
     if (method.type !== 'MemberExpression' || (self?.kind !== 'unknown' && self?.kind !== 'object'))
       return undefined;
-    const { run, activation } = scope;
-    const { module } = activation;
+    const { module } = scope.activation;
     const isImported = self.kind === 'unknown' && self.module !== null;
     const receiver = this.context.receivers.find(module, method.object, name, isImported);
     if (!receiver) return undefined;
@@ -85,7 +93,36 @@ export class GuidedEnvironment extends Environment implements Externals {
       const typed = { module: receiver.library };
       return this.callModel({ ...call, self: { ...self, ...typed }, callee: { ...callee, ...typed } });
     }
-    if (this.plan.isolated && receiver.file.path !== module.path) return undefined;
+    const service = this.openService(receiver, scope);
+    if (!service) return undefined;
+    const found = propertyOf(service, name, scope);
+    if (found.kind !== 'function') return undefined;
+    if (self.kind === 'object') narrowTo(service, self);
+    // A method that was mixed into a known object runs on that object.
+    return callValue(found, self.kind === 'object' ? self : service, args, site, scope);
+  }
+
+  /** Follows `context.startHeartbeat(key, token)` to the project's method. Its name says nothing, but it gets the token of a held lock. */
+  private callRecipientOfToken(call: ExternalCall): Value | undefined {
+    const { self, name, args, site, scope } = call;
+    const method = site.type === 'CallExpression' ? unwrapExpression(site.callee) : null;
+    if (method?.type !== 'MemberExpression' || self?.kind !== 'unknown') return undefined;
+    const isToken = ({ id }: Value): boolean =>
+      this.server.keyStates.some(
+        (held) => held.value.id === id && hasFresh(held.value) && isLockCandidate(held),
+      );
+    if (this.context.hasThreads || !args.some((arg) => somePart(arg, isToken, partsOf))) return undefined;
+    const receiver = this.context.receivers.findRecipient(scope.activation.module, method.object, name);
+    const service = receiver && !('library' in receiver) ? this.openService(receiver, scope) : null;
+    const found = service && propertyOf(service, name, scope);
+    return found?.kind === 'function' && this.reachesLock(found)
+      ? callValue(found, service, args, site, scope)
+      : undefined;
+  }
+
+  private openService(receiver: ProjectReceiver, { run, activation }: Scope): Instance | null {
+    const { module } = activation;
+    if (this.plan.isolated && receiver.file.path !== module.path) return null;
     const service = run.untraced(() => {
       const home = module.openFile(receiver.file);
       if ('object' in receiver) return singletonAt(receiver.object, home);
@@ -93,12 +130,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       return owner.kind === 'class' ? serviceOf(owner, activation) : null;
     });
     // A decorator that implements the interface of its own delegate would call itself.
-    if (service?.kind !== 'object' || haveSameClass(service, activation.self)) return undefined;
-    const found = propertyOf(service, name, scope);
-    if (found.kind !== 'function') return undefined;
-    if (self.kind === 'object') narrowTo(service, self);
-    // A method that was mixed into a known object runs on that object.
-    return callValue(found, self.kind === 'object' ? self : service, args, site, scope);
+    return service?.kind === 'object' && !haveSameClass(service, activation.self) ? service : null;
   }
 
   private callModel(call: ExternalCall): Value | undefined {

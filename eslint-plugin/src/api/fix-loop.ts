@@ -112,13 +112,20 @@ type Ordered = Pick<Finding, 'lockId' | 'messageId'>;
 const isCheck = ({ messageId }: Ordered): boolean =>
   messageId === 'compareInClient' || messageId === 'compareThenRenew';
 
+const isRacingRenewal = ({ messageId }: Ordered): boolean =>
+  messageId === 'blindRenew' || messageId === 'compareThenRenew';
+
 /**
  * The fix of a client-side check may pass on the value that it read, which rules out a new token. A new TTL may end the finding of a
- * leak, which would then not get its `finally`. So these two go last.
+ * leak, which would then not get its `finally`. So these two go last. Only an ignored renewal comes later still, because the fix that makes
+ * it compare the token may stop the work too.
  */
 export function inFixOrder<Item extends Ordered>(findings: readonly Item[]): Item[] {
   const leaking = new Set(findings.filter(isLeak).map(({ lockId }) => lockId));
   const goesLast = (finding: Item): boolean =>
     isCheck(finding) || (finding.messageId === 'missingExpiry' && leaking.has(finding.lockId));
-  return findings.toSorted((a, b) => Number(goesLast(a)) - Number(goesLast(b)));
+  const racing = new Set(findings.filter(isRacingRenewal).map(({ lockId }) => lockId));
+  const rankOf = (finding: Item): number =>
+    finding.messageId === 'droppedRenewal' && racing.has(finding.lockId) ? 2 : Number(goesLast(finding));
+  return findings.toSorted((a, b) => rankOf(a) - rankOf(b));
 }

@@ -21,7 +21,7 @@ export async function acquire(key, token) { return (await (client ??= open()).se
   return true;
 }`,
       },
-      ['blindRenew'],
+      ['blindRenew', 'droppedRenewal'],
     ],
   });
 });

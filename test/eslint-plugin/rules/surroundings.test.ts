@@ -31,7 +31,7 @@ const renewing = (renewal: string): string => `
 const CASES: readonly (readonly [name: string, lines: string, rules: readonly string[]])[] = [
   ['a right lock', `if (!(${TAKE})) return; ${WORK}`, []],
   ['a right renewal', renewing('if (!(await redis.eval(EXTEND, 1, key, token, 9000))) abort();'), []],
-  ['a blind renewal', renewing('await redis.expire(key, 9);'), ['no-blind-renew']],
+  ['a blind renewal', renewing('await redis.expire(key, 9);'), ['no-blind-renew', 'no-ignored-lease-loss']],
   ['a refusal that is only logged', `if (!(${TAKE})) log.warn('busy'); ${WORK}`, ['no-unchecked-acquire']],
   [
     'work after the last try',

@@ -1,12 +1,14 @@
 /** Recognises a request that leaves the release of its lock to other code. */
 import type { Trace } from '../../explore/trace.ts';
 import { closureOf } from '../../groups.ts';
+import { isArgument } from '../../interpreter/approximations.ts';
 import { listCaptured } from '../../interpreter/calls.ts';
 import type { TraceEvent } from '../../interpreter/run.ts';
-import { isNullish, isParameter, leavesOf, type Value } from '../../interpreter/values.ts';
+import { isNullish, isParameter, leavesOf, partsOf, somePart, type Value } from '../../interpreter/values.ts';
 import { listRandomParts } from '../../lock/stored-value.ts';
+import { commandsWith, listKeyUses } from '../../lock/uses.ts';
 import type { Command, KeyState } from '../../models/redis/server.ts';
-import { isInFinally } from '../../syntax.ts';
+import { isInFinally, type Node } from '../../syntax.ts';
 
 /**
  * True if the token or a release function is returned or stored.
@@ -34,6 +36,20 @@ export const carriesLock = (given: Value, { value }: KeyState, { run }: Trace): 
       : (value.kind !== 'constant' && leaf.id === value.id) ||
         listRandomParts(value).some(({ id }) => id === leaf.id),
   );
+
+/** The calls of unread code that are given the key or the token while the request holds them. */
+export function listUnreadRecipients(trace: Trace, held: KeyState): Node[] {
+  const { acquire, key } = held;
+  const [release] = commandsWith(listKeyUses(trace, held), 'delete');
+  // A key that is a bare argument, such as an id, goes to all kinds of work.
+  const isKey = (value: Value): boolean => value.id === key.id && !isArgument(key);
+  const isOfLock = (value: Value): boolean =>
+    value.kind !== 'function' && (somePart(value, isKey, partsOf) || carriesLock(value, held, trace));
+  return trace.events
+    .slice(acquire.eventIndex, release?.eventIndex)
+    .filter(({ kind, values }) => kind === 'call' && values.some(isOfLock))
+    .map(({ site }) => site);
+}
 
 /** True if a module or a singleton still leads to the token when the run ends. Not each such store is an event. */
 export function isKeptInProcess({ value }: KeyState, { run }: Trace): boolean {

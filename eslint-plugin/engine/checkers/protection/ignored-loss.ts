@@ -1,4 +1,4 @@
-/** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
+/** Makes a guarded release or any renewal return "lock lost", and reports it if the program behaves the same. */
 import { isHeartbeat } from '../../classify/behaviour.ts';
 import { callStack, enclosingHandler, locateEvent } from '../../explore/call-stack.ts';
 import { isToken } from '../../explore/candidates.ts';
@@ -14,20 +14,25 @@ import { countOccurrences } from '../../groups.ts';
 import type { TraceEvent } from '../../interpreter/run.ts';
 import { Activation } from '../../interpreter/scope.ts';
 import { isClock, leavesOf, somePart, type Instance, type Value } from '../../interpreter/values.ts';
+import { commandSpec } from '../../knowledge/commands.ts';
 import { LIBRARIES } from '../../knowledge/libraries.ts';
 import { eventIds } from '../../lock/contended-run.ts';
 import { replayExpiry } from '../../lock/key-on-path.ts';
-import { hasEffect, isPartOfAcquire } from '../../lock/uses.ts';
+import { hasEffect, isPartOfAcquire, type KeyUse } from '../../lock/uses.ts';
+import { listWorkEvents } from '../../lock/work.ts';
 import { outlineScript } from '../../lua/standalone/outline.ts';
 import { someInput } from '../../models/databases/queries.ts';
-import { causes, type Command, type KeyState } from '../../models/redis/server.ts';
-import { contains, lastName } from '../../syntax.ts';
+import { causes, isAcquiredElsewhere, type Command, type KeyState } from '../../models/redis/server.ts';
+import { ancestorsInFunction, contains, isLoop, lastName } from '../../syntax.ts';
 import type { KeyContext } from '../context.ts';
 import { listOpaqueTests } from '../guesses/opaque-tests.ts';
 import { findGuess } from '../guesses/index.ts';
 import { findUnreadGuard } from '../guesses/reply.ts';
 import { completeWitness } from '../guesses/runs.ts';
 import { followCalls } from '../section/replays.ts';
+import { findReleaseInStep } from '../section/section.ts';
+import { isImmediateExpire } from '../spares-successor/expired-lease.ts';
+import { forgetsTimer, mayBeAsked } from './forgotten-timer.ts';
 import {
   backsOut,
   isBestEffort,
@@ -41,17 +46,21 @@ export function checkIgnoredLoss(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;
   const noticed = new Set<string>();
   for (const use of uses) {
-    const { command } = use;
     // The scenarios of a hold or a leadership judge their SET with IFEQ.
     const isGuarded =
-      comparesToken(command) || (lock.lifetime === 'section' && command.ownerChecks.length > 0);
-    if (!isGuarded || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState)) continue;
+      comparesToken(use.command) || (lock.lifetime === 'section' && use.command.ownerChecks.length > 0);
+    if (!hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState)) continue;
+    if (!isGuarded && !isPlainRenewal(use, lock)) continue;
+    // A plain renewal learns of a loss from the GET in front of it, or else only if the key is gone.
+    const check = isGuarded ? undefined : findOwnerCheck(use.command, lock);
+    const command = check ?? use.command;
+    const when = isGuarded || check ? 'reportedLost' : 'expiredAndFreed';
     const renews = hasEffect(use, 'extend') && !isCountedRelease(command, traces);
     if (renews ? startsCooldown(use, lock) : !needsResult(command, lock)) continue;
     // A loop or a timer repeats a renewal, and reacts to a loss in the same way each time.
     const place = command.callStack.map(({ range }) => range[0]).join();
     if (renews && noticed.has(place)) continue;
-    const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
+    const lost = replay({ interleaving: { at: command.number, when } });
     const refused = lost.commands[command.number];
     if (!refused || causes(refused, 'delete', 'extend')) continue;
     const isIgnored = renews
@@ -59,7 +68,9 @@ export function checkIgnoredLoss(lock: KeyContext): void {
         !isNoticedByOwnerCheck(command, lock) &&
         !stopsNextRound(lost, command, lock)
       : describeEvents(baselineTrace) === describeEvents(lost);
-    const sites = replySites(command, refused);
+    const sites = replySites(command, refused).map((each) =>
+      each === check?.site ? use.command.site : each,
+    );
     const announcement = renews && !isIgnored && findSoleAnnouncement(lost, command, lock);
     if (announcement) lock.restOnInTable('lossNotFollowed', localSite(locateEvent(announcement)));
     const clearSites = (): void => {
@@ -124,6 +135,26 @@ export function checkIgnoredLoss(lock: KeyContext): void {
   }
 }
 
+/** True for an EXPIRE or a SET during the work of a section. If its reply is ignored, a fix that makes it compare the token does not change that. */
+function isPlainRenewal(use: KeyUse, lock: KeyContext): boolean {
+  const { baselineTrace, keyState, lifetime } = lock;
+  const { command } = use;
+  if (lifetime !== 'section' || baselineTrace.context.hasThreads || isAcquiredElsewhere(keyState))
+    return false;
+  const isExpire = commandSpec(command.name)?.kind === 'expire';
+  // With an option such as GT, a reply of 0 does not mean that the key is gone.
+  const hasCondition = isExpire && command.args.length > 2;
+  if (!hasEffect(use, 'extend') || hasCondition || isImmediateExpire(use, lock)) return false;
+  // A SET that is both the acquire and the heartbeat has to be split first.
+  if (command.site === keyState.acquire.site) return false;
+  if (command.activation.background || command.callStack.flatMap(ancestorsInFunction).some(isLoop))
+    return true;
+  const release = findReleaseInStep(baselineTrace, keyState, lock.uses);
+  // A helper's run has no work. Its EXPIRE can only be a renewal, whereas a SET may mark the work as done.
+  if (!release) return isExpire;
+  return listWorkEvents(baselineTrace, keyState, command.eventIndex, release.eventIndex).length > 0;
+}
+
 const reactsToLoss = (lost: Trace, renewal: Command, { baselineTrace, keyState }: KeyContext): boolean =>
   !ignoresLoss(baselineTrace, lost, renewal, keyState) || stopsCommands(baselineTrace, lost, keyState);
 
@@ -171,27 +202,32 @@ const isWordCompared = ({ reply, eventIndex }: Command, { run }: Trace): boolean
     (test) => test.eventIndex > eventIndex && test.operands.some(({ id }) => id === reply.id),
   );
 
-/** The `emit` that is all that a holder does about a loss. Its listeners are not known, and may only log. */
+/**
+ * The `emit` that is all that a holder does about a loss. Its listeners are not known, and may only log. The same goes for a timer that is
+ * taken from a place which other code may read.
+ */
 function findSoleAnnouncement(lost: Trace, renewal: Command, lock: KeyContext): TraceEvent | undefined {
-  const isNew = ({ kind, site }: TraceEvent): boolean =>
-    kind === 'call' &&
-    lastName(site) === 'emit' &&
-    lock.baselineTrace.events.every((usual) => usual.site !== site);
+  const isNew = (event: TraceEvent): boolean =>
+    event.kind === 'call'
+      ? lastName(event.site) === 'emit' && lock.baselineTrace.events.every(({ site }) => site !== event.site)
+      : lock.lifetime === 'section' && forgetsTimer(event, renewal, lost);
   const announcement = lost.events.find(isNew);
   if (!announcement) return undefined;
   const events = lost.events.map((event): TraceEvent => (isNew(event) ? { ...event, kind: 'log' } : event));
   return reactsToLoss({ ...lost, events }, renewal, lock) ? undefined : announcement;
 }
 
-/** True for `if (await isOwner()) renew(); else stepDown();`. The read in front of the next renewal finds a loss that this one drops. */
-function isNoticedByOwnerCheck(renewal: Command, lock: KeyContext): boolean {
-  const { baselineTrace, keyState } = lock;
-  const check = baselineTrace.commands
+const findOwnerCheck = (renewal: Command, { baselineTrace, keyState }: KeyContext): Command | undefined =>
+  baselineTrace.commands
     .slice(keyState.acquire.number + 1, renewal.number)
     .findLast(
       (read) =>
         readsValue(read) && readsKey(read, keyState) && enclosingHandler(read) === enclosingHandler(renewal),
     );
+
+/** True for `if (await isOwner()) renew(); else stepDown();`. The read in front of the next renewal finds a loss that this one drops. */
+function isNoticedByOwnerCheck(renewal: Command, lock: KeyContext): boolean {
+  const check = findOwnerCheck(renewal, lock);
   return !!check && reactsToLoss(replayExpiry(lock, check.number), renewal, lock);
 }
 
@@ -302,10 +338,13 @@ function ignoresLoss(baselineTrace: Trace, lost: Trace, renewal: Command, { acqu
   if (throwsOnLoss(lost, acquire) || exitsOnLoss(baselineTrace, lost, renewal)) return false;
   const step = stepIndexOf(baselineTrace, renewal);
   const lateEvents = eventsOfLateRenewal(baselineTrace, renewal, acquire);
-  const countEvents = ({ events, stepResults }: Trace): Map<string, number> => {
-    const observable = events
-      .slice(...(stepResults[step]?.events ?? []))
-      .filter((event) => event.kind !== 'log' && !fetchesClient(event) && !lateEvents.includes(event));
+  const countEvents = (trace: Trace): Map<string, number> => {
+    const observable = trace.events
+      .slice(...(trace.stepResults[step]?.events ?? []))
+      .filter((event) => event.kind !== 'log' && !fetchesClient(event) && !lateEvents.includes(event))
+      .filter(
+        (event) => trace.context.hasThreads || !forgetsTimer(event, renewal, trace) || mayBeAsked(event),
+      );
     return countOccurrences(eventIds(observable));
   };
   const [before, after] = [countEvents(baselineTrace), countEvents(lost)];

@@ -97,9 +97,12 @@ export function checkExpiredLease(lock: KeyContext): void {
     if (harm?.command.site !== command.site) continue;
     // A read before the last write tested whether the key was free.
     const written = commandsWith(earlier, 'write').at(-1)?.number ?? -1;
-    const ownerRead = reads
+    const ownerReads = reads
       .filter((read) => read.number > written && stepIndexOf(late, read) === stepIndexOf(late, command))
-      .find((read) => readsValue(read) && !isAcquireCheck(read, command, lock));
+      .filter((read) => readsValue(read) && !isAcquireCheck(read, command, lock));
+    // An earlier renewal has a check of its own.
+    const ownerRead =
+      ownerReads.find(({ activation }) => callStack(command).includes(activation)) ?? ownerReads[0];
     if (!ownerRead || effect.range) reportDamage(harm, late, command.number, lock);
     else report(describeClientCheck(harm, ownerRead, late, blameSite(command, effect.key)));
   }
@@ -146,7 +149,7 @@ function findExemption(use: KeyUse, faultTrace: Trace, lock: KeyContext): Caveat
 }
 
 /** An EXPIRE directly after the SET cannot be late. */
-const isImmediateExpire = (use: KeyUse, { keyState: { acquire } }: KeyContext): boolean =>
+export const isImmediateExpire = (use: KeyUse, { keyState: { acquire } }: KeyContext): boolean =>
   hasEffect(use, 'extend') &&
   !isAssumedAcquire(acquire) &&
   use.command.activation === acquire.activation &&

@@ -114,6 +114,9 @@ export function stopOnLoss(writer: StepWriter): void {
   const [finding] = subject.findings;
   const renewal = writer.callAt(finding);
   if (!findCallback(renewal) && !isDropped(renewal)) giveUp('a reply that is used');
+  // The reply of a plain command does not tell whose key it has renewed. The repair of that command also stops the work.
+  if (finding.written?.command?.name && !finding.written.command.isCompared)
+    giveUp('a renewal that compares no token');
   const operands = renewal.arguments.slice(0, -1).map((one) => copyOf(one));
   const send = findCallback(renewal) ? `${copyOf(renewal.callee)}(${operands.join(', ')})` : copyOf(renewal);
   const check = (onFailure: string[]) => checkReply(writer, renewal, send, { name: 'renewed', onFailure });

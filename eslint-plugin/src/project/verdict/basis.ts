@@ -11,6 +11,7 @@ import { calleeName } from '../../semantic/syntax/ast.ts';
 import { findAnnotation } from '../../semantic/syntax/annotations.ts';
 import { locate } from '../../semantic/sources.ts';
 import { isFallback } from './helper-defects.ts';
+import { listUnfollowedRenewals } from './unfollowed-renewals.ts';
 import type { OpenFile } from '../interfaces.ts';
 import type { Basis, Gap, Location, LockFragment, Refutation, Use } from '../records/index.ts';
 
@@ -48,14 +49,19 @@ const STAND_INS: Readonly<Partial<Record<BasisName, BasisName>>> = {
   leftToExpire: 'released',
 };
 
-/** The engine's bases, and the gaps that follow from the client's definitions or from the lock's evidence. */
-function basesOf({ acquire, bases, commands, confidence, evidence }: FileLock): FileLock['bases'] {
+/** The engine's bases, and the gaps that follow from the client's definitions, from the lock's evidence or from the callees that it goes to. */
+function basesOf(lock: FileLock): FileLock['bases'] {
+  const { acquire, bases, commands, confidence, evidence } = lock;
   if (!acquire) return bases;
   const acquires = commands.filter(({ effect }) => effect.kind === 'acquire');
   const gaps: BasisName[] = [...new Set(acquires.flatMap(({ command }) => findUnsureOptions(command) ?? []))];
   // Such a key has no release, and is taken for a lock only because it fails open. That must not earn it a pass.
   if (confidence === 'likely' && evidence[0]?.name === 'excludesCompetitor') gaps.push('failureIgnored');
-  return [...bases, ...gaps.map((name) => ({ name, site: acquire.call }))];
+  return [
+    ...bases,
+    ...gaps.map((name) => ({ name, site: acquire.call })),
+    ...listUnfollowedRenewals(lock).map((site) => ({ name: 'lossNotFollowed' as const, site })),
+  ];
 }
 
 export const describeBases = (lock: FileLock, language: keyof Text): Basis[] =>
