@@ -23,6 +23,7 @@ import { locate } from '../semantic/sources.ts';
 import { getOrInsert } from '../support/groups.ts';
 import { outlineOf } from '../locks/outline.ts';
 import { raceOf } from '../locks/race.ts';
+import { withTtlOfCallers } from '../project/verdict/caller-ttl.ts';
 import { luaLanguage } from '../frontends/lua/language.ts';
 import { soleKeyPatternOf } from '../rules/messages.ts';
 import type { Model, OpenFile } from '../project/interfaces.ts';
@@ -317,7 +318,8 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Stor
   const written = quoteFinding(file, { ...report, lock });
   const named = { ...finding, ...nameLock(file, report), ...(cause && { cause }), written };
   if (!lock) return { ...named, race: report.race ?? null };
-  const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
+  const race =
+    report.race ?? (report.finding ? withTtlOfCallers(raceOf(report.finding, lock), file, lock) : null);
   const origin = report.finding?.origin ?? (file.language ? null : findSwallowingHandler(report));
   return {
     ...named,

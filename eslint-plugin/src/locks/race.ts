@@ -4,6 +4,7 @@ import {
   isTokenDefect,
   keyNamesOf,
   replayWithEqualValue,
+  SHORTEST_TTL_MS,
   type Command,
   type Defect,
   type Finding,
@@ -91,7 +92,13 @@ export function raceOf(finding: Finding, lock: FileLock): LockRace | null {
   return steps && { key, ttlMs, steps, cost: costOf(deed) };
 }
 
-function scenarioNameOf({ defect, details }: Finding): string {
+/** True for a TTL in the wrong unit that is too short for the runtime, so that no request gets the lock. */
+export const isRejectedByRuntime = ({ details, keyState }: Finding): boolean =>
+  keyState.acquire.library === 'lockproof' && (details?.ttlMs ?? Infinity) < SHORTEST_TTL_MS;
+
+function scenarioNameOf(finding: Finding): string {
+  const { defect, details } = finding;
+  if (defect === 'wrongUnit' && isRejectedByRuntime(finding)) return 'refusedTtl';
   if (defect === 'wrongUnit') return details?.msPerUnit === 1 ? 'tooShort' : 'tooLong';
   if (defect === 'workOutsideLock' && details?.isLater) return 'holdReleasedEarly';
   return details?.isOfProcess ? 'processKey' : defect;

@@ -2,7 +2,9 @@
 import { keyNamesOf, type Finding } from 'lockproof-engine';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import type { FileLock, LockCall } from '../locks/index.ts';
+import type { OpenFile } from '../project/interfaces.ts';
 import { patternOfKey } from '../project/records/uses.ts';
+import { findTtlOfCallers } from '../project/verdict/caller-ttl.ts';
 import { FILE } from '../semantic/reach.ts';
 import { callersOf } from '../semantic/resolution/references.ts';
 import { findFile, importsReach } from '../semantic/sources.ts';
@@ -67,12 +69,13 @@ function listPassedPatterns({ acquire }: FileLock): string[] {
 }
 
 /** How request A comes to lose its lock. */
-export function describeLoss({ acquire, ttl }: FileLock, { keyState }: Finding): Text {
-  if (acquire && !keyState.expiry) return { en: 'loses the lock', zh: '丢锁' };
-  if (!ttl) return { en: 'outlives the TTL', zh: '的执行超过 TTL' };
+export function describeLoss(file: OpenFile, { lock, finding }: { lock: FileLock; finding: Finding }): Text {
+  if (lock.acquire && !finding.keyState.expiry) return { en: 'loses the lock', zh: '丢锁' };
+  const ttlMs = findTtlOfCallers(file, lock);
+  if (ttlMs === null) return { en: 'outlives the TTL', zh: '的执行超过 TTL' };
   return {
-    en: `outlives the ${durationIn('en', ttl.ms)} TTL`,
-    zh: `的执行超过 ${durationIn('zh', ttl.ms)}的 TTL`,
+    en: `outlives the ${durationIn('en', ttlMs)} TTL`,
+    zh: `的执行超过 ${durationIn('zh', ttlMs)}的 TTL`,
   };
 }
 

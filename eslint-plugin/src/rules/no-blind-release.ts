@@ -1,5 +1,5 @@
 import { defineRule } from './define-rule.ts';
-import { describePlace } from './messages.ts';
+import { describeLoss, describePlace } from './messages.ts';
 
 export default defineRule({
   name: 'no-blind-release',
@@ -19,13 +19,13 @@ export default defineRule({
       zh: '这里按模式删除键，而该模式也匹配 {{key}}：请求 A 还在执行就删掉了自己的锁，B 随即可以加锁。',
     },
   },
-  check({ problemsOf, report }) {
+  check({ file, problemsOf, report }) {
     for (const problem of problemsOf('blindDelete')) {
       const place = describePlace(problem.lock.acquire, problem.lock);
       const lock = place
         ? { en: 'the lock {{place}}', zh: '{{place}}那把锁', data: { place } }
         : { en: 'the lock', zh: '这把锁' };
-      report({ ...problem, data: { ...problem.data, lock } });
+      report({ ...problem, data: { ...problem.data, lock, loses: describeLoss(file, problem) } });
     }
     problemsOf('purgedLock').forEach(report);
   },

@@ -1,4 +1,5 @@
 import { defineRule } from './define-rule.ts';
+import { describeLoss } from './messages.ts';
 
 export default defineRule({
   name: 'no-blind-renew',
@@ -18,7 +19,8 @@ export default defineRule({
       zh: '在第 {{related}} 行的 GET 和这次续期之间，{{key}} 可能已经换了持有者：请求 A 看到的是自己的令牌，续的却是 B 的锁。',
     },
   },
-  check({ problemsOf, report }) {
-    problemsOf('blindRenew', 'compareThenRenew').forEach(report);
+  check({ file, problemsOf, report }) {
+    for (const problem of problemsOf('blindRenew', 'compareThenRenew'))
+      report({ ...problem, data: { ...problem.data, loses: describeLoss(file, problem) } });
   },
 });

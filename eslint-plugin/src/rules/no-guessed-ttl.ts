@@ -1,8 +1,9 @@
-import { findTtlArguments, localSite, SHORTEST_TTL_MS, type Finding } from 'lockproof-engine';
+import { findTtlArguments, localSite, type Finding } from 'lockproof-engine';
 import { tracked } from 'lockproof-engine/caches';
 import { defineRule, strictCheck } from './define-rule.ts';
 import { distinct } from '../support/groups.ts';
 import type { Locks } from '../locks/index.ts';
+import { isRejectedByRuntime } from '../locks/race.ts';
 import { scenarioRace } from '../locks/race-scenarios.ts';
 import { quote } from './messages.ts';
 import { maxDurationMsOf } from '../semantic/effects/max-duration.ts';
@@ -176,13 +177,20 @@ const UNITS: ReadonlyMap<number | undefined, Text> = new Map([
 
 const EXPIRES_EARLY: Text = { en: 'it expires while the work still runs', zh: '任务还在执行，锁就过期了' };
 
-function describeWrongUnit({ details, keyState, site }: Finding, filename: string): TextData {
+const IS_REJECTED: Text = {
+  en: 'the runtime rejects so short a TTL, so every acquire fails',
+  zh: '运行时不接受这么短的 TTL，每次加锁都会失败',
+};
+
+function describeWrongUnit(finding: Finding, filename: string): TextData {
+  const { details, keyState, site } = finding;
+  const consequence = isRejectedByRuntime(finding) ? IS_REJECTED : EXPIRES_EARLY;
   const meant = UNITS.get(details?.meantMsPerUnit);
   const read = UNITS.get(details?.msPerUnit);
   if (meant && read && Number(details?.meantMsPerUnit) > 1000)
     return {
       meant: { en: `${read.en}, not ${meant.en}`, zh: `${read.zh}，而不是${meant.zh}` },
-      consequence: EXPIRES_EARLY,
+      consequence,
     };
   if (details?.msPerUnit !== 1)
     return {
@@ -200,15 +208,8 @@ function describeWrongUnit({ details, keyState, site }: Finding, filename: strin
     site.type === 'BinaryExpression' && site.right.type === 'Literal' ? Number(site.right.value) : 1;
   const length = isGoDuration ? 1e-6 : filename.endsWith('.java') ? factor : 1;
   const unit = length < 1 ? UNITS.get(length) : undefined;
-  const isRejected =
-    keyState.acquire.library === 'lockproof' && (details.ttlMs ?? Infinity) < SHORTEST_TTL_MS;
   return {
     meant: unit ?? { en: 'milliseconds, not seconds', zh: '毫秒，而不是秒' },
-    consequence: isRejected
-      ? {
-          en: 'the runtime rejects so short a TTL, so every acquire fails',
-          zh: '运行时不接受这么短的 TTL，每次加锁都会失败',
-        }
-      : EXPIRES_EARLY,
+    consequence,
   };
 }

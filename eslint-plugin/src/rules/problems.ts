@@ -1,12 +1,12 @@
 /** Turns the engine's findings into problems that a rule can report as they are. Their message ids are the defects' names. */
 import type { Defect, Finding } from 'lockproof-engine';
 import type { FileLock, Locks } from '../locks/index.ts';
-import type { LineOfFile, Text } from '../support/text.ts';
+import type { LineOfFile } from '../support/text.ts';
 import type { Node } from '../support/types.ts';
 import type { OpenFile } from '../project/interfaces.ts';
 import { listAdopted, type Adopted } from '../project/verdict/adopted.ts';
 import { distinct } from '../support/groups.ts';
-import { describeLoss, lineOf } from './messages.ts';
+import { lineOf } from './messages.ts';
 
 export interface DefectProblem<D extends Defect> {
   readonly node: Node;
@@ -15,7 +15,7 @@ export interface DefectProblem<D extends Defect> {
   readonly finding: Finding;
   readonly cause: Node | undefined;
   /** `line` is that of the release, and `related` that of a command such as the GET before a DEL. A place that the finding does not name has the reported line. */
-  readonly data: Record<'acquire' | 'line' | 'counterpart' | 'related', LineOfFile> & { loses: Text };
+  readonly data: Record<'acquire' | 'line' | 'counterpart' | 'related', LineOfFile>;
 }
 
 export const listProblems = <D extends Defect>(locks: Locks, defects: readonly D[]): DefectProblem<D>[] =>
@@ -27,7 +27,6 @@ export const listProblems = <D extends Defect>(locks: Locks, defects: readonly D
       line: line(release),
       counterpart: line(counterpart),
       related: line(relatedCall?.call),
-      loses: describeLoss(lock, finding),
     };
     return { node: finding.site, messageId: defect, lock, finding, cause, data };
   });

@@ -2,7 +2,7 @@ import { findOwnUses } from '../project/description/uses/index.ts';
 import type { OpenFile } from '../project/interfaces.ts';
 import { defineRule } from './define-rule.ts';
 import { releaseIn } from '../locks/race.ts';
-import { describePlace, describeSite, quote } from './messages.ts';
+import { describeLoss, describePlace, describeSite, quote } from './messages.ts';
 import { findFile, textOf } from '../semantic/sources.ts';
 import { unwrap } from '../semantic/syntax/ast.ts';
 import {
@@ -113,7 +113,7 @@ export default defineRule({
       report({
         ...problem,
         data: {
-          loses: problem.data.loses,
+          loses: describeLoss(file, problem),
           release: describePlace(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
           value: describeValue(finding, written && textOf(unwrap(written))),
           origin: describeSite(finding.origin ?? value ?? node, sourceCode),

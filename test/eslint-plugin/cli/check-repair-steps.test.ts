@@ -260,3 +260,26 @@ export async function run(work) {
   });
   expect(steps).toMatch(/^a\.js:10 This code needs the acquire's token[^]*Remove this branch/m);
 });
+
+test.each([
+  ['a method', 'this.setNx', 'export const store = new (class {', '})();', 'async'],
+  ['a function', 'setNx', '', 'const store = { lock, unlock };', 'async function'],
+])(
+  'the new value is asked of the lock, not of %s that sets any key',
+  async (_, setNx, open, close, declare) => {
+    const steps = await stepsOf({
+      'a.js': `${HEAD}${open}
+${declare} setNx(key, value, ttl) { return (await redis.set(key, value, 'EX', ttl, 'NX')) === 'OK'; }
+${declare} lock(key) { return ${setNx}(key, 'busy', 30); }
+${declare} unlock(key) { await redis.del(key); }
+${close}
+export async function run(work) {
+  if (!(await store.lock('job:lock'))) return;
+  try { await work(); } finally { await store.unlock('job:lock'); }
+}
+export const isBusy = async () => (await redis.get('job:lock')) === 'busy';`,
+    });
+    expect(steps).toMatch(/^a\.js:5 The value that is stored here/m);
+    expect(steps).toMatch(/^a\.js:6 This command may act only/m);
+  },
+);

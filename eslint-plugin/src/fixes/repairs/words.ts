@@ -1,4 +1,5 @@
 /** The steps for a lock that gets no code. They name the places, and say what has to hold there. */
+import { isTokenDefect } from 'lockproof-engine';
 import type { Location } from '../../project/records/index.ts';
 import { idOfLocation } from '../../project/verdict/fragments.ts';
 import { findOptionalToken } from '../../semantic/redis/optional-token.ts';
@@ -9,7 +10,7 @@ import { listCallers, listCallsOmitting, listCallsWithoutToken, listHeartbeats }
 import { EXAMPLES } from './examples.ts';
 import { placeOf, type RepairedLock, type ReportedSite } from './lock.ts';
 import type { Site } from './sites.ts';
-import { sentences, type Step, type Subject } from './step.ts';
+import { sentences, type Places, type Step, type Subject } from './step.ts';
 import { isCheckedInClient, isOwnedByToken, needsToken, rewritesAcquire } from './summary.ts';
 import { homeOf } from './syntax.ts';
 import { STEPS } from './texts.ts';
@@ -60,7 +61,21 @@ export function listStepsInWords(subject: Subject, lock: RepairedLock): Step[] {
   ];
 }
 
-function describeNewValue({ lifetime }: Subject, { acquires, otherReads }: RepairedLock): Step[] {
+/** A SET that stores its parameter may serve other keys too. The finding is then at the lock's own call, which chooses the value. */
+function listPlacesOfValue({ findings }: Subject, acquire: Site): Places {
+  const { passed, record, own } = acquire;
+  const reported = findings.filter(
+    ({ messageId, written }) =>
+      isTokenDefect(messageId) &&
+      !!written?.command &&
+      idOfLocation(written.command) === idOfLocation(record),
+  );
+  const isForwarded = !!passed && !!inputOf(passed) && !findOptionalToken(own);
+  return isForwarded && reported.length > 0 ? reported : listCallsWithoutToken(acquire);
+}
+
+function describeNewValue(subject: Subject, { acquires, otherReads }: RepairedLock): Step[] {
+  const { lifetime } = subject;
   const isRecord = acquires.some(({ record }) => record.stored?.isRecord);
   // The readers of a record do not mind another field.
   const uses = isRecord ? [] : otherReads.flatMap((read) => read.uses);
@@ -70,7 +85,7 @@ function describeNewValue({ lifetime }: Subject, { acquires, otherReads }: Repai
     uses.length > 0 && STEPS.keepPrefix,
   );
   return [
-    { text, places: acquires.flatMap(listCallsWithoutToken) },
+    { text, places: acquires.flatMap((site) => listPlacesOfValue(subject, site)) },
     { text: STEPS.compareWhole, places: uses.flatMap(({ comparison }) => comparison ?? []) },
     { text: STEPS.readPrefix, places: uses.flatMap(({ comparison, node }) => (comparison ? [] : node)) },
   ];

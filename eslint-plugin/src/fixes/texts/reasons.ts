@@ -119,8 +119,8 @@ export const REASONS = {
     zh: '`goto` 会跳过新令牌的声明：请在它之前声明令牌',
   },
   lockState: {
-    en: 'a fix would change how long the lock is held: compare the token in the release, and leave the release where it is',
-    zh: '自动修复会改变持锁时间：请在释放时比较令牌，并保持释放的位置不变',
+    en: 'a fix would change how long the lock is held: compare the token in the command itself, and change neither its place nor any TTL',
+    zh: '自动修复会改变持锁时间：请在命令本身中比较令牌，不要改变它的位置，也不要改变任何 TTL',
   },
   nameTaken: {
     en: 'the names for the token are in use: rename one of those variables',

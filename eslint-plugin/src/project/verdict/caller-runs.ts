@@ -29,14 +29,16 @@ export interface CallerRun {
   /** The ids of the calls that lead to the commands of the caller's lock, in all files. */
   readonly through: readonly string[];
   readonly sightings: readonly Sighted[];
+  readonly ttlMs: number | null;
 }
 
 /** The same for the nodes of two parses of a file. */
 export const idOfNode = (node: Node): string => `${findFile(node)?.path ?? ''} ${node.range.join()}`;
 
-export function describeRun({ commands, sightings }: FileLock): CallerRun {
+export function describeRun({ commands, sightings, ttl }: FileLock): CallerRun {
   return {
     through: [...new Set(commands.flatMap(({ command }) => command.callStack))].map(idOfNode),
+    ttlMs: ttl?.ms ?? null,
     sightings: sightings.map((sighting) => {
       const { defect, confidence, home, details, keyState } = sighting;
       return {
