@@ -316,11 +316,15 @@ export class PathComparison {
         return [{ effect: `log ${wordingOf(site)}`, site, held: new Map(), isNewLog: this.isChanged(site) }];
       // A copy of a wrapper does at other places what the original did. Any other new code in it is the fix's own.
       if (isInReplacedCall && (kind === 'call' || kind === 'write') && !id.startsWith('lost@')) {
-        const isOfOriginal =
-          !this.isChanged(site) ||
-          this.before.events.some(
+        const hasIt = ({ events: olds }: Trace): boolean =>
+          olds.some(
             (old) => old.kind === kind && old.name === name && this.isCalledByFix(old.scope.activation),
           );
+        // The original may do it only when its command fails.
+        const isOfOriginal =
+          !this.isChanged(site) ||
+          hasIt(this.before) ||
+          (!!fault?.outage && hasIt(withFault(this.before, fault)));
         return isOfOriginal ? [{ effect: `${kind} ${name}`, site, held: new Map() }] : [];
       }
       const plain = id.replaceAll(REPLY, '$1');

@@ -10,6 +10,11 @@ export interface AnswerOptions {
   checkOwner?: boolean;
 }
 
+/** Fits the `eval` of any type that a project declares for its client, whatever reply that type expects. */
+interface Evaluates {
+  eval: (...args: unknown[]) => Promise<never>;
+}
+
 type Method = (...args: unknown[]) => unknown;
 type Double = Partial<Record<'get' | 'del' | 'unlink' | 'expire' | 'pexpire' | 'pExpire' | 'eval', Method>>;
 
@@ -90,9 +95,9 @@ const refuseScript = (): never =>
  * Makes an object of stubs, a fake or a fake's class answer a release by calling its own `del`, and a renewal by calling its own
  * `expire`. Assertions on those methods keep their meaning. Other scripts go to the double's own `eval`.
  *
- * @returns the same double
+ * @returns the same double, with `eval` in its type
  */
-export function answerLockScripts<T extends object>(double: T, options: AnswerOptions = {}): T {
+export function answerLockScripts<T extends object>(double: T, options: AnswerOptions = {}): T & Evaluates {
   const target: unknown =
     typeof (double as object) === 'function' ? (double as { prototype?: unknown }).prototype : double;
   if (typeof target !== 'object' || target === null)
@@ -122,5 +127,5 @@ export function answerLockScripts<T extends object>(double: T, options: AnswerOp
         }),
     },
   });
-  return double;
+  return double as T & Evaluates;
 }

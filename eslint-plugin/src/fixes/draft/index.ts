@@ -83,6 +83,8 @@ export interface Caveat {
   readonly at?: Span | null;
   /** Fills the `{{name}}` of its text. */
   readonly name?: string | null | undefined;
+  /** The test file that would fail, if the caveat is about one. `at` may lie in one of its helpers. */
+  readonly test?: string;
   /** The edits that update the test which the caveat is about, and what is then left to review. */
   readonly testUpdate?: { readonly change: Change; readonly edits: readonly DraftEdit[] };
 }

@@ -24,7 +24,7 @@ import { doubtPremises, expects } from './kinds.ts';
 import { declineIfRefuted, verifyOtherLocks } from './obligations.ts';
 import { findAddedFinding, isOfPrecaution, verifyArrivals } from './outcome.ts';
 import { verifyOutput, verifyOutputOfCallers } from './output.ts';
-import { withTestUpdates } from './test-updates.ts';
+import { findEditedTest, withTestUpdates, wordTestUpdates } from './test-updates.ts';
 import { assertTokenIsObtainable } from './token-source.ts';
 import { findUndecidedRest } from './undecided.ts';
 import { createVerifiers, spanBeforeFix, type Verifiers } from '../draft/verify.ts';
@@ -54,13 +54,14 @@ export function assessDraft(
   updatesTests: boolean,
 ): Assessment {
   const { file } = request;
-  const whole = updatesTests ? withTestUpdates(draft) : draft;
+  const whole = withTestUpdates(draft, updatesTests);
   // A prediction is never applied, so it needs no layout.
   const files = applyDraft(file, whole).map((change) => (verify ? layOut(file, change) : change));
   const concerned = [file, ...files.flatMap(({ path }) => file.open(path) ?? [])];
   const closed = concerned.find(({ settings }) => settings.fixes === 'none');
   if (closed) throw new Obstacle('disabled', { path: closed.path, range: [0, 0] });
   const caveats = [...(whole.caveats ?? []), ...(verify ? verifyOutcome(request, draft) : [])];
+  caveats.push(...findEditedTest(file, draft));
   for (const { path, before } of files)
     if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (concerned.some(({ settings }) => settings.fixes === 'suggest-only'))
@@ -73,6 +74,7 @@ export function assessDraft(
   const isVerified = caveats.every(({ change }) => change === 'keepsOwnKey');
   const doubts = doubtPremises({ file, draft, lock: draft.moved?.lock ?? request.lock, caveats });
   caveats.push(...doubts.filter((one) => !caveats.includes(one)));
+  const worded = wordTestUpdates(caveats);
   const describe = (caveat: Caveat): Text => withLocation(describeChange(caveat), file, caveat.at);
   const [only, another] = files;
   const isLocal = only?.path === file.path && !another && !file.language && !draft.signatures?.length;
@@ -82,8 +84,8 @@ export function assessDraft(
     id: draft.title,
     title: SUGGESTIONS[draft.title],
     files,
-    changes: distinct(caveats, ({ change }) => change).map(describe),
-    notes: [...listFurtherTests(caveats), ...(draft.notes ?? [])].map(describe),
+    changes: distinct(worded, ({ change }) => change).map(describe),
+    notes: [...listFurtherTests(worded), ...(draft.notes ?? [])].map(describe),
     needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
   };
   return { fix, isFaithful, isVerified };

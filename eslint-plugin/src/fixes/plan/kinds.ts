@@ -11,6 +11,11 @@ import {
 import { listExpectedErrors } from '../../project/description/premises/directives.ts';
 import { listDuties } from '../../project/description/premises/handlers.ts';
 import { listUnnamedReleases } from '../../project/description/premises/lone-release.ts';
+import {
+  changesOnlyMemory,
+  isInBranchForMemory,
+  keepsMemoryStore,
+} from '../../project/description/premises/memory-branches.ts';
 import type { Objection } from '../../project/description/premises/objection.ts';
 import { listOpenListings, listUsesOfLikeKeys } from '../../project/description/premises/other-keys.ts';
 import {
@@ -86,11 +91,12 @@ const doubt =
       'at' in one ? { ...one, change, at: spanOf(one.at) } : { change, at: one },
     );
 
-/** For a premise about tests. A test that a matcher has named makes the fix unsafe already, and may come with its update. */
+/** For a premise about tests. A test that a matcher has named makes the fix unsafe already. One that is updated may have further needs. */
 const ofTests =
   <Subject>(check: Check<Subject>): Check<Subject> =>
   (subject, context) =>
-    context.file.language || context.caveats.some(({ change }) => isAboutTest(change))
+    context.file.language ||
+    context.caveats.some(({ change, testUpdate }) => isAboutTest(change) && !testUpdate)
       ? []
       : check(subject, context);
 
@@ -104,7 +110,12 @@ const never = (change: Change): Row<Objection>['premises'] => ({
 const CLIENT = {
   'The client is traced or inferred.': [
     noted('customSetting', 'standInMayIgnoreNx', 'stubClient', 'unknownClient', 'unknownSpelling'),
-    ofTests(doubt('testAliasesClient', (_: unknown, { file }) => listAliasesOfClient(file))),
+    // The module that an alias names is the double which a fix may have updated.
+    ofTests(
+      doubt('testAliasesClient', (_: unknown, { file, caveats }) =>
+        caveats.some(({ testUpdate }) => testUpdate) ? [] : listAliasesOfClient(file),
+      ),
+    ),
   ],
 };
 
@@ -199,10 +210,12 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
   wrapper: {
     edit: 'Copy or bypass a wrapper',
     premises: {
-      'The wrapper has one target and no decorator.': [
+      'The wrapper has one target, besides a store in memory, and no decorator.': [
         noted('unknownWrapper'),
-        doubt('otherTarget', ({ use }) =>
-          listLayers(use).flatMap(({ call, fn }) => listOtherImplementations(call, fn)),
+        doubt('otherTarget', (wrapper) =>
+          listLayers(wrapper.use)
+            .flatMap(({ call, fn }) => listOtherImplementations(call, fn))
+            .filter(({ at }) => !(keepsMemoryStore(wrapper) && changesOnlyMemory(at))),
         ),
         doubt('otherTarget', ({ use, gaining }) =>
           gaining.length > 0 ? listLayers(use).flatMap(listNamesakesOfCopy) : [],
@@ -210,8 +223,12 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
         doubt('decorated', ({ use }) => listLayers(use).flatMap(({ fn }) => listDecorators(fn))),
       ],
       'It only builds the key, gets the client, sends the one command, logs and converts the reply.': [
-        doubt('wrapperDoesMore', ({ use, isBypassed }) =>
-          listLayers(use).flatMap((layer) => listOtherEffects(layer, !isBypassed)),
+        doubt('wrapperDoesMore', (wrapper) =>
+          listLayers(wrapper.use).flatMap((layer) =>
+            listOtherEffects(layer, !wrapper.isBypassed).filter(
+              ({ at }) => !(keepsMemoryStore(wrapper) && isInBranchForMemory(at, layer.sent)),
+            ),
+          ),
         ),
       ],
       'A function that is taken for the copy has the body of the copy.': [

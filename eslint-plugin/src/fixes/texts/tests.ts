@@ -18,9 +18,13 @@ export const TEST_CHANGES = {
     en: "A test's mock of the client now answers the new script, through `answerLockScripts`",
     zh: '测试中客户端的 mock 现在通过 `answerLockScripts` 应答新的脚本',
   },
+  editsTest: {
+    en: 'The fix edits a test, whose calls now pass the token',
+    zh: '修复会修改测试，其中的调用现在会传入令牌',
+  },
   stubLacksMethod: {
-    en: 'This test will fail: add `{{name}}` to its stub',
-    zh: '这个测试会失败：请给它的桩加上 `{{name}}`',
+    en: "A test's stub of the wrapper lacks `{{name}}`, which the fix calls; add it",
+    zh: '测试中封装对象的桩缺少修复要调用的 `{{name}}`；请加上它',
   },
   stubUpdated: {
     en: "A test's stub of the wrapper now has the new method, which calls the old stub",
@@ -45,6 +49,10 @@ export const TEST_CHANGES = {
   testMocksCrypto: {
     en: 'A test replaces `crypto`, which now makes the token',
     zh: '有测试替换了 `crypto`，而令牌现在由它生成',
+  },
+  testPartlyUpdated: {
+    en: 'The fix edits this test, which needs a further change by hand',
+    zh: '修复会修改这个测试，但它还需要手动修改',
   },
   testSeesWarning: {
     en: "A test's stub of the release may trigger the new warning, which its logger does not expect; make that stub report success",

@@ -17,7 +17,8 @@ import type { CallExpression, FunctionNode, Node } from '../../../support/types.
 import { isObject } from '../../../workspace/json.ts';
 import { manifestsAbove, RUNTIME } from '../../../workspace/manifests.ts';
 import { mayImportRuntime } from '../../manifest.ts';
-import type { DraftEdit } from '../../draft/index.ts';
+import { unlessDeclined, type DraftEdit } from '../../draft/index.ts';
+import { channelOf } from '../command/channel.ts';
 import {
   append,
   declareBefore,
@@ -47,7 +48,7 @@ const METHODS = [
 const CHECK_OWNER = ', { checkOwner: true }';
 
 /** The object literal or class. */
-const doubleOf = ({ parent }: Member): Node => (parent.type === 'ClassBody' ? parent.parent : parent);
+export const doubleOf = ({ parent }: Member): Node => (parent.type === 'ClassBody' ? parent.parent : parent);
 
 /** True if only the double's own test file has it, and neither configures nor asserts the calls of a method. */
 const isUnobserved = (member: Member, method: string): boolean =>
@@ -109,11 +110,18 @@ export function writeAnswering(member: Member, use: ChangedUse): DraftEdit[] | n
   const statement = statementOf(isResult ? hoisted : double);
   const helper = hoisted && !isResult ? loadHelperInFactory(hoisted) : importHelper(statement ?? double);
   if (!helper) return null;
-  if (name && statement)
+  // Only the helper's result has the `eval` that the project's own type of the client gains.
+  const needsResult = isTypeScript(double) && widensClientType(use);
+  if (name && statement && !needsResult)
     return [...helper.edits, insertAfter(statement, `${helper.name}(${name}${options});`)];
   if (isResult || double.type === 'ClassDeclaration') return null;
   const call = [prepend(double, `${helper.name}(`), append(double, `${options})`)];
   return [...helper.edits, ...dropParentheses(double), ...call];
+}
+
+function widensClientType({ command }: ChangedUse): boolean {
+  const callee = unlessDeclined(() => channelOf(command, true))?.callee;
+  return callee?.kind === 'method' && !!callee.lacking;
 }
 
 /** For a variable that holds a generated double, which has every method. Null if it has to be updated by hand. */
@@ -129,7 +137,7 @@ export function writeGeneratedAnswering(
 }
 
 /** The variable that the double's own statement declares or assigns. */
-function findOwnName(double: Node): string | null {
+export function findOwnName(double: Node): string | null {
   if (double.type === 'ClassDeclaration') return double.id?.name ?? null;
   const { parent } = wrapped(double);
   const isAssigned = parent?.type === 'AssignmentExpression' && parent.parent === statementOf(parent);

@@ -6,7 +6,7 @@
  *     expect(gate.unlock).not.toHaveBeenCalledWith(key)       →  that assertion, and one with the token
  */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { isCallOf, rootOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { isCallOf, wrapped } from '../../../semantic/syntax/ast.ts';
 import { invocationOf } from '../../../semantic/syntax/functions.ts';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
@@ -15,9 +15,9 @@ import { resolve } from '../../../semantic/resolution/values.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import type { Caveat, DraftEdit } from '../../draft/index.ts';
 import { editRange, insertAfter, insertArgument, replace } from '../text/edits.ts';
-import type { ChangedUse, MovedCall } from './change.ts';
+import type { ChangedUse, MovedCall, PassedValue } from './change.ts';
 import { expectsOtherConstant } from '../../../project/description/tests/expectations.ts';
-import { callsIn } from '../../../project/description/tests/frameworks.ts';
+import { callsIn, isAssertion } from '../../../project/description/tests/frameworks.ts';
 import { mayRun } from '../../../project/description/tests/runs.ts';
 import {
   expectedArguments,
@@ -36,24 +36,34 @@ const describe = (change: Caveat['change'], node: Node, ...edits: DraftEdit[]): 
   ...(edits.length > 0 && { testUpdate: { change: 'testAcceptsToken', edits } }),
 });
 
-export function listValueDoubts(
+type Runs = (call: Node, beside: Node) => boolean;
+
+/**
+ * The assertions on the argument by which a call passes the lock's value.
+ * @param outer the outermost call of the same acquire, which gives the value
+ */
+export function listPassedValueDoubts(
   suite: Suite,
-  use: ChangedUse,
-  runs: (call: Node, beside: Node) => boolean,
+  { call, value }: PassedValue,
+  outer: PassedValue,
+  runs: Runs,
 ): Caveat[] {
-  const constant = use.value && constantTextOf(use.value);
-  const calls = new Map([use.command, use].map(({ call, value }) => [call, value]));
-  const ofCalls = [...calls].flatMap(([call, value]) => {
-    const position = call.arguments.findIndex((each) => !!value && contains(each, value));
-    return listAssertionsOn(suite, call, position).flatMap((assertion) => {
-      const expected = expectedArguments(assertion)?.[position];
-      if ((expected && acceptsAnyString(expected)) || !runs(use.call, assertion.node)) return [];
-      if (!expected && value && expectsOtherConstant(assertion.node, value)) return [];
-      // An assertion on a value that varies says more than that it is a string.
-      const isPlain = expected && constant !== null && constantTextOf(expected) === constant;
-      return describe('testExpectsValue', assertion.node, ...(isPlain ? [replace(expected, ANY_TOKEN)] : []));
-    });
+  const constant = outer.value && constantTextOf(outer.value);
+  const position = call.arguments.findIndex((each) => !!value && contains(each, value));
+  return listAssertionsOn(suite, call, position).flatMap((assertion) => {
+    const expected = expectedArguments(assertion)?.[position];
+    if ((expected && acceptsAnyString(expected)) || !runs(outer.call, assertion.node)) return [];
+    if (!expected && value && expectsOtherConstant(assertion.node, value)) return [];
+    // An assertion on a value that varies says more than that it is a string.
+    const isPlain = expected && constant !== null && constantTextOf(expected) === constant;
+    return describe('testExpectsValue', assertion.node, ...(isPlain ? [replace(expected, ANY_TOKEN)] : []));
   });
+}
+
+export function listValueDoubts(suite: Suite, use: ChangedUse, runs: Runs): Caveat[] {
+  const constant = use.value && constantTextOf(use.value);
+  const calls = use.call === use.command.call ? [use] : [use.command, use];
+  const ofCalls = calls.flatMap((passed) => listPassedValueDoubts(suite, passed, use, runs));
   const ofStore = suite.programs
     .flatMap(callsIn)
     .filter((call) => constant !== null && expectsStored(call, constant) && runs(use.call, call));
@@ -102,7 +112,7 @@ const listAssertionsOn = (suite: Suite, call: CallExpression, position: number |
 const isSpread = ({ type }: Node): boolean => type === 'SpreadElement';
 
 /** False if the expected arguments are those of another call of the same method. */
-function mayDescribe(expected: readonly Node[] | null, { arguments: given }: CallExpression): boolean {
+export function mayDescribe(expected: readonly Node[] | null, { arguments: given }: CallExpression): boolean {
   if (!expected || [...expected, ...given].some(isSpread)) return true;
   return (
     expected.length === given.length && given.every((argument, index) => mayEqual(argument, expected[index]))
@@ -123,7 +133,7 @@ const acceptsAnyString = (node: Node): boolean =>
 
 /** True for `expect(store.get(key)).toBe('1')` and `assert.equal(await redis.get(key), '1')`. */
 const expectsStored = (call: CallExpression, value: string): boolean =>
-  ['expect', 'assert'].includes(propertyName(rootOf(call)) ?? '') &&
+  isAssertion(call) &&
   nodesIn(call).some((node) => isCallOf(resolve(node), ['get']) && !isAskedForField(node)) &&
   call.arguments.some((each) => (each.type === 'Literal' ? each.value : constantTextOf(each)) === value);
 

@@ -60,7 +60,7 @@ export function examineSuites(
   };
   return selectSuites(project, JSON.stringify(selection)).flatMap((entry, index): Caveat[] =>
     index < MAX_SUITES
-      ? examine(openSuite(from, entry))
+      ? examine(openSuite(from, entry)).map((caveat) => ({ ...caveat, test: entry }))
       : [{ change: 'testsNotRead', at: { path: entry, range: [0, 0] } }],
   );
 }

@@ -9,7 +9,11 @@ export interface LockChange {
   readonly changesValue: boolean;
   /** The calls of a helper that gain the token. If they are given, the commands change for these callers only. */
   readonly moved?: readonly MovedCall[];
+  /** The calls of a helper in which the token takes the place of the old value. */
+  readonly passing?: readonly PassedValue[];
 }
+
+export type PassedValue = Pick<JavaScriptUse, 'call' | 'value'>;
 
 export interface ChangedUse extends JavaScriptUse {
   /** The read of a check that stays in front of the command, and is therefore not its `guard`. */

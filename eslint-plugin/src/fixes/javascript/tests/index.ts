@@ -1,6 +1,6 @@
 /**
  * Finds the project's tests that a fix would break. A test counts only if it may run the changed code, and has a double or an
- * assertion that notices the change. Where the test can be updated, its caveat carries the edits.
+ * assertion that notices the change. If it is shown to run that code, and can be updated, its caveat carries the edits.
  */
 import { tracked } from 'lockproof-engine/caches';
 import { calleeName } from '../../../semantic/syntax/ast.ts';
@@ -8,12 +8,13 @@ import { isDropped } from '../../../semantic/flow/reply-uses.ts';
 import { openProgram, projectOf, textOf, type SourceFile } from '../../../semantic/sources.ts';
 import { statementOf } from '../../../semantic/syntax/statements.ts';
 import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
+import { distinct } from '../../../support/groups.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { defineFact } from '../../../workspace/text-facts.ts';
 import { addCaveats, caveatAt, isDraft, type Candidate, type Caveat } from '../../draft/index.ts';
 import { importsRandomToken } from '../text/names.ts';
 import { passesForClient } from './answering.ts';
-import { listArgumentDoubts, listValueDoubts } from './assertions.ts';
+import { listArgumentDoubts, listPassedValueDoubts, listValueDoubts } from './assertions.ts';
 import { examineSuites, namesMethod } from './candidates.ts';
 import { becomesScript, readOf, type ChangedUse, type LockChange } from './change.ts';
 import {
@@ -24,7 +25,7 @@ import {
   providesReceiver,
 } from '../../../project/description/tests/doubles.ts';
 import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.ts';
-import { mayRun } from '../../../project/description/tests/runs.ts';
+import { isShownToRun, mayRun } from '../../../project/description/tests/runs.ts';
 import { listScriptDoubts, listUnusedMockDoubts } from './scripts.ts';
 import {
   listSpies,
@@ -43,22 +44,27 @@ export function findTestDoubts(change: LockChange): Caveat[] {
   const scripts = uses.filter(becomesScript);
   const acquires = changesValue ? uses.filter(({ role }) => role === 'acquire') : [];
   const callers = moved.map(({ call }) => call);
+  const passing = distinct(change.passing ?? [], ({ call }) => call).filter(({ call }) =>
+    acquires.every((use) => use.call !== call),
+  );
+  const passingCalls = passing.map(({ call }) => call);
   const reads = scripts.flatMap((use) => readOf(use) ?? []);
   const tokenMakers = callers.length > 0 ? callers : acquires.map(({ call }) => call);
   const wanted = {
     stubbed: scripts.flatMap(callsOf),
-    asserted: [...[...acquires, ...reads].flatMap(callsOf), ...callers],
+    asserted: [...[...acquires, ...reads].flatMap(callsOf), ...callers, ...passingCalls],
     values: acquires.flatMap(({ value }) => (value && constantTextOf(value)) ?? []),
-    targets: callers.length > 0 ? callers : [...scripts, ...acquires].flatMap(callsOf),
+    targets: callers.length > 0 ? callers : [...[...scripts, ...acquires].flatMap(callsOf), ...passingCalls],
   };
   return examineSuites(wanted, (suite) => {
     const runs = (call: Node, beside?: Node): boolean =>
       (callers.length === 0 || callers.some((caller) => mayRun(suite, caller, beside))) &&
       mayRun(suite, call, beside);
-    return [
+    const doubts = [
       ...scripts.flatMap((use) => listScriptDoubts(suite, use, scripts, tracked(runs))),
       ...scripts.flatMap((use) => listUnusedMockDoubts(use, scripts).filter(() => runs(use.call))),
       ...acquires.flatMap((use) => listValueDoubts(suite, use, runs)),
+      ...passing.flatMap((passed) => listPassedValueDoubts(suite, passed, passed, runs)),
       ...moved.flatMap((call) => listArgumentDoubts(suite, call)),
       ...suite.mocks
         .filter(
@@ -67,6 +73,9 @@ export function findTestDoubts(change: LockChange): Caveat[] {
         )
         .map(({ call }): Caveat => caveatAt('testMocksCrypto', call)),
     ];
+    const mayEdit =
+      doubts.some(({ testUpdate }) => testUpdate) && wanted.targets.some((call) => isShownToRun(suite, call));
+    return mayEdit ? doubts : doubts.map(({ change, at = null, name }) => ({ change, at, name }));
   });
 }
 

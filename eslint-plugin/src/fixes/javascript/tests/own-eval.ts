@@ -7,7 +7,7 @@
  *     + },
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import { fileOf } from '../../../semantic/sources.ts';
+import { fileOf, isTypeScript } from '../../../semantic/sources.ts';
 import { mayImportRuntime } from '../../manifest.ts';
 import { unlessDeclined, type DraftEdit } from '../../draft/index.ts';
 import { channelOf, type ArgumentForm } from '../command/channel.ts';
@@ -84,7 +84,8 @@ export function writeOwnEval(
   const checksOwner = hasStore(member) || answered.some(({ guard }) => guard?.removable);
   if (!signature || otherRelease || otherRenew || !answered.every(isReplayable)) return null;
   const lacksRead = checksOwner && !siblingOf(member, 'get');
-  if (lacksRead || siblingOf(member, 'eval')) return null;
+  // In TypeScript, the new method need not fit the double's type.
+  if (lacksRead || siblingOf(member, 'eval') || isTypeScript(member)) return null;
   const [key, token, ttlMs] = signature.operands;
   const ttl = `Number(${ttlMs})${renew === 'expire' ? ' / 1000' : ''}`;
   const body = [

@@ -23,7 +23,6 @@ import { isCompleted, listGeneratedVariables } from './generated-variable.ts';
 import { hasOwnEval, sendsOwnScript, writeOwnEval } from './own-eval.ts';
 import {
   constantReplyOf,
-  isListedName,
   listSpies,
   setsReply,
   listStubUses,
@@ -34,7 +33,8 @@ import {
 } from '../../../project/description/tests/stubs.ts';
 import type { Suite } from '../../../project/description/tests/suite.ts';
 import { isTestCode } from '../../../project/description/tests/test-files.ts';
-import { listWrapperDoubts } from './wrapper-stubs.ts';
+import { isListedName } from '../../../project/description/tests/listed-names.ts';
+import { describeStub, listWrapperStubs } from './wrapper-stubs.ts';
 
 /** @param scripts all commands that the fix replaces */
 export function listScriptDoubts(
@@ -44,15 +44,21 @@ export function listScriptDoubts(
   runs: (call: Node) => boolean,
 ): Caveat[] {
   const { call, command } = use;
-  const ofWrapper = call === command.call ? null : listWrapperDoubts(suite, use, runs);
-  if (ofWrapper) return ofWrapper;
-  const standIns = listStandIns(suite, command.call, methodOf(use));
+  const stubs = call === command.call ? [] : listWrapperStubs(suite, use, runs);
+  if (stubs.length > 0 && !runs(command.call))
+    return stubs.flatMap((stub) => describeStub(suite, stub, use, scripts));
+  const standIns = listStandIns(suite, command.call, methodOf(use)).filter(
+    (member) => !stubs.includes(member),
+  );
   const failing = standIns.filter((member) => !answers(member, use) && !repliesAlike(suite, member, use));
-  const others = standIns.length === 0 ? listOtherDoubts(suite, use) : [];
-  if (failing.length + others.length === 0 || !runs(call) || !runs(command.call)) return [];
-  return others.length > 0
-    ? others
-    : [...failing.map((member) => describeStandIn(member, use, scripts)), ...listExpectedErrors(suite, use)];
+  const others = standIns.length + stubs.length === 0 ? listOtherDoubts(suite, use) : [];
+  if (stubs.length + failing.length + others.length === 0 || !runs(call) || !runs(command.call)) return [];
+  return [
+    ...others,
+    ...stubs.flatMap((stub) => describeStub(suite, stub, use, scripts)),
+    ...failing.map((member) => describeStandIn(member, use, scripts)),
+    ...(failing.length > 0 ? listExpectedErrors(suite, use) : []),
+  ];
 }
 
 /** The runtime's release reports an error of Redis as a warning, unless the application depends on that error. */

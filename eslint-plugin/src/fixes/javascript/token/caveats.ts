@@ -1,6 +1,7 @@
 /** What a rewritten lock would still get wrong, and what else it would change. */
+import { listValueLayers } from '../../../project/description/premises/values.ts';
 import { findBypass } from '../../../project/description/sites/bypass.ts';
-import { needsToken, pairedSitesOf, type Site } from '../../../project/description/sites/index.ts';
+import { isAcquire, needsToken, pairedSitesOf, type Site } from '../../../project/description/sites/index.ts';
 import { keyAt } from '../../../project/description/sites/same-key.ts';
 import { isKeptPerProcess } from '../../../project/description/sites/shared-state.ts';
 import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
@@ -33,7 +34,13 @@ export function listCaveats(
   uses: LockChange['uses'] = [...plan.refs.keys()],
   moved: LockChange['moved'] = [],
 ): Caveat[] {
-  const tests = findTestDoubts({ uses, changesValue: plan.changesValue, moved });
+  const layers =
+    plan.changesValue && moved.length === 0 ? sites.filter(isAcquire).flatMap(listValueLayers) : [];
+  const passing = layers.map(({ call, parameter }) => ({
+    call,
+    value: call.arguments[parameter.index] ?? null,
+  }));
+  const tests = findTestDoubts({ uses, changesValue: plan.changesValue, moved, passing });
   const isUnnamed = ({ at }: Caveat): boolean => tests.every((test) => test.at?.path !== at?.path);
   const caveats = [
     ...plan.caveats,

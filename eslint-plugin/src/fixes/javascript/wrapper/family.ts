@@ -3,7 +3,7 @@
  * the call can run, in those that they forward to, and in the types that declare them.
  */
 
-import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { isFunction } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Site } from '../../../project/description/sites/index.ts';
 import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
@@ -34,7 +34,8 @@ import type { CallExpression, FunctionNode, Node } from '../../../support/types.
 import { isPublished } from '../../../workspace/manifests.ts';
 import { caveatAt, caveatAtStub, decline, type Caveat } from '../../draft/index.ts';
 import { forwardToMember } from './stub-members.ts';
-import { isMember } from '../../../project/description/tests/stubs.ts';
+import { membersNamed, siblingOf } from '../../../project/description/tests/stubs.ts';
+import { followImports } from '../../../project/description/tests/test-files.ts';
 import { isOneString, matchKeyArguments, type KeyArgument } from './forwarded-keys.ts';
 import { matchImplementation, type Implementation } from './implementations.ts';
 import { matchOtherList, type ListParameter } from './one-key.ts';
@@ -206,7 +207,8 @@ function collectMembers(use: JavaScriptUse): Members {
     if (!signature || signatures.has(signature)) return;
     signatures.set(signature, call);
     add(listImplementers(owner, signature, name), call);
-    doubts.push(...findOutsideImplementer(owner), ...listTestImplementers(owner, call));
+    if (isPublished(fileOf(owner).path)) doubts.push(caveatAt('widerInterface', owner));
+    doubts.push(...listTestImplementers(owner, call));
   };
   const follow = (call: CallExpression): void => {
     add(targetsOf(call).functions, call);
@@ -258,30 +260,19 @@ function listImplementers(type: Node, signature: Signature, name: string | null)
   );
 }
 
-function listTestsNaming(type: Node): string[] {
-  const [project, name] = [projectOf(type), nameOfType(type)];
-  return (name ? project.filesContaining(name) : []).filter((path) => project.isTest(path));
-}
-
-/** An implementation that the fix leaves alone no longer compiles: a test's double, or one in a user of the package. */
-function findOutsideImplementer(type: Node): Caveat[] {
-  if (isPublished(fileOf(type).path)) return [caveatAt('widerInterface', type)];
-  const [path] = listTestsNaming(type);
-  return path ? [{ change: 'widerInterface', at: { path, range: [0, 0] } }] : [];
-}
-
-/** A test's class that implements the type needs the new method in order to compile, even if its test never reaches the lock. */
+/** A test's double of the type needs the new method in order to compile, even if its test never reaches the lock. A cast one does not. */
 function listTestImplementers(type: Node, call: CallExpression): Caveat[] {
-  const name = calleeName(call) ?? '';
+  const [project, typeName, name] = [projectOf(type), nameOfType(type), calleeName(call) ?? ''];
   const copy = name + OWNER_SUFFIX;
-  return listTestsNaming(type)
+  const naming = (typeName ? project.filesContaining(typeName) : []).filter((path) => project.isTest(path));
+  const programs = [...followImports(project, naming, (path) => project.isTest(path))]
     .flatMap((path) => openProgram(type, path) ?? [])
-    .flatMap(nodesIn)
-    .filter(isClass)
-    .filter((owner) => supertypesOf(owner).includes(type) && methodsNamed(owner, copy).length === 0)
-    .flatMap(({ body }) => body.body.filter((member) => propertyName(member) === name))
+    .filter(isTypeScript);
+  return membersNamed({ programs }, name)
+    .filter((member) => !siblingOf(member, copy) && member.parent.parent.type !== 'TSAsExpression')
     .map((member): Caveat => {
-      const edits = isMember(member) ? forwardToMember(member, copy, call) : null;
+      const owner = member.parent.type === 'ClassBody' ? member.parent.parent : member.parent;
+      const edits = supertypesOf(owner).includes(type) ? forwardToMember(member, copy, call) : null;
       return caveatAtStub('widerInterface', member, edits);
     });
 }

@@ -1,5 +1,5 @@
 /** Adds a method to a hand-written double. The method reaches the double's stubs through `this`, so it also sees those that a test replaces. */
-import { isTypeScript, sourceOf, textOf } from '../../../semantic/sources.ts';
+import { sourceOf, textOf } from '../../../semantic/sources.ts';
 import { isOptional } from '../../../semantic/syntax/functions.ts';
 import type { CallExpression, TSESTree } from '../../../support/types.ts';
 import type { DraftEdit } from '../../draft/index.ts';
@@ -8,10 +8,10 @@ import { append, block, indent, insertAfter, insertAt, lines, replaceRange } fro
 import type { Member } from '../../../project/description/tests/stubs.ts';
 import { isUsedByApplication } from '../../../project/description/tests/test-files.ts';
 
-/** Null if the double cannot take another member. In TypeScript, the new one need not fit its type. */
+/** Null if the double cannot take another member. */
 export function addMethod(beside: Member, code: string): DraftEdit[] | null {
   const { parent } = beside;
-  if (isUsedByApplication(beside) || isTypeScript(beside)) return null;
+  if (isUsedByApplication(beside)) return null;
   if (parent.type === 'ClassBody') return [insertAfter(beside, lines('', code))];
   const source = sourceOf(parent);
   if (beside.loc.start.line > parent.loc.start.line) {

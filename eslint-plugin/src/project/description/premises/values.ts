@@ -20,7 +20,7 @@ import { listLayers, type Layer } from './wrappers.ts';
 type Parameter = NonNullable<ReturnType<typeof valueParameterOf>>;
 
 /** The wrappers and helpers that are given the value of an acquire, each with its parameter for it. */
-function listValueLayers(acquire: Site): (Layer & { readonly parameter: Parameter })[] {
+export function listValueLayers(acquire: Site): (Layer & { readonly parameter: Parameter })[] {
   const root = chainOf(acquire).at(-1) ?? acquire;
   const sites = root === acquire ? withCallers(root) : chainOf(acquire).reverse();
   const helpers = sites.flatMap(({ call, inner }) =>

@@ -39,6 +39,7 @@ import { wrapperAround } from '../uses/generic-wrappers.ts';
 import type { JavaScriptUse } from '../uses/index.ts';
 import { describeCommand, scriptTextOf } from '../uses/roles.ts';
 import { listDecorators } from './dispatch.ts';
+import { changesOnlyMemory, isInBranchForMemory } from './memory-branches.ts';
 import type { Objection } from './objection.ts';
 
 /** One function between a use and its command. */
@@ -130,6 +131,7 @@ function onlyConnectsOrReports(call: Node): boolean {
  */
 export function listLookAlike(fn: Node, { role }: JavaScriptUse): Objection[] {
   if (!isFunction(fn)) return [{ at: fn, name: propertyName(fn) }];
+  if (changesOnlyMemory(fn) && role === 'release') return [];
   const name = functionName(fn);
   const isToken = (node: Node | null | undefined): boolean => {
     const parameter = node && asParameter(node);
@@ -153,7 +155,10 @@ export function listLookAlike(fn: Node, { role }: JavaScriptUse): Objection[] {
   const owner = ownerOf(fn);
   const isOverridden = !!owner && subtypesOf(owner).some((type) => methodsNamed(type, name).length > 0);
   const isCopy =
-    !!sent && !isOverridden && listDecorators(fn).length + listOtherEffects({ fn, sent }, true).length === 0;
+    !!sent &&
+    !isOverridden &&
+    listDecorators(fn).length === 0 &&
+    listOtherEffects({ fn, sent }, true).every(({ at }) => isInBranchForMemory(at, sent));
   return isCopy ? [] : [{ at: fn, name }];
 }
 

@@ -30,7 +30,8 @@ import { statementOf } from '../../../semantic/syntax/statements.ts';
 import { readsOfName } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
 import { foldersAbove } from '../../../workspace/files.ts';
-import { AUTOMOCKS, callsIn, CLIENT_WORD, moduleNamedBy, type ModuleMock } from './frameworks.ts';
+import { AUTOMOCKS, callsIn, CLIENT_WORD, isSkipped, moduleNamedBy, type ModuleMock } from './frameworks.ts';
+import { standingOf } from './given-as.ts';
 import { isUse, sharedFactoryOf } from './shared-factories.ts';
 import { listSpies, membersNamed, nodesNamed, siblingOf, siblingsOf, type Member } from './stubs.ts';
 import type { Suite } from './suite.ts';
@@ -80,14 +81,20 @@ export function providesReceiver(module: string, call: CallExpression): boolean 
   return libraryOfPackage(module) !== null || CLIENT_WORD.test(moduleNameOf(module));
 }
 
-/** The members with a name in the objects and classes that may stand in for the receiver. */
+/** The members with a name in the doubles that the suite uses, apart from those of a class that the receiver does not have. */
+export const listMembersFor = (suite: Suite, call: CallExpression, name: string): Member[] =>
+  membersNamed(suite, name).filter((member) => {
+    if (isSkipped(member) || suite.overridden.some((mock) => contains(mock.call, member))) return false;
+    const factory = sharedFactoryOf(member);
+    if (factory !== null && !nodesNamed(suite, factory).some(isUse)) return false;
+    return standingOf(suite, member, call) !== 'other';
+  });
+
+/** Those of them that may stand in for a client. */
 export const listStandIns = (suite: Suite, call: CallExpression, name: string): Member[] =>
-  membersNamed(suite, name)
+  listMembersFor(suite, call, name)
     .filter(mayBeOfClient)
     .filter((member) => {
-      if (suite.overridden.some((mock) => contains(mock.call, member))) return false;
-      const factory = sharedFactoryOf(member);
-      if (factory !== null && !nodesNamed(suite, factory).some(isUse)) return false;
       const modules = listModulesMockedWith(suite, member);
       if (!modules.some((module) => providesReceiver(module, call)) && replacesSender(suite, member, call))
         return false;
@@ -146,7 +153,7 @@ function replacesSender(suite: Suite, member: Member, call: CallExpression): boo
 }
 
 /** The modules whose mock contains a member, or reads the variable around it. */
-function listModulesMockedWith({ mocks }: Suite, member: Member): string[] {
+export function listModulesMockedWith({ mocks }: Suite, member: Member): string[] {
   const { path, project } = fileOf(member);
   const declarator = ancestorsOf(member).find((node) => node.type === 'VariableDeclarator');
   const places = [member, ...readsOfName(declarator?.id)];

@@ -2,7 +2,14 @@
 import { tracked } from 'lockproof-engine/caches';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { recursive } from '../../../semantic/recursive.ts';
-import { calledOn, functionsAround, isCallOf, rootOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import {
+  calledOn,
+  functionsAround,
+  isCallOf,
+  propertyValue,
+  rootOf,
+  unwrap,
+} from '../../../semantic/syntax/ast.ts';
 import { fileOf, nodesOfType, projectOf } from '../../../semantic/sources.ts';
 import { constantTextOf } from '../../../semantic/strings/evaluate.ts';
 import type { CallExpression, Node } from '../../../support/types.ts';
@@ -24,6 +31,27 @@ const HOOKS = ['before', 'beforeAll', 'beforeEach'];
 /** True for `it(…)` and `test(…)`, also behind modifiers such as `each`. */
 export const isTestCase = (node: Node): boolean =>
   isBlockOf(node, ['it', 'test']) && !isCallOf(node, [...HOOKS, 'describe']);
+
+/** True for `it.skip(…)`, `xdescribe(…)` and `test('…', { skip: true }, …)`. */
+function isSkippedBlock(node: Node): boolean {
+  if (node.type !== 'CallExpression') return false;
+  if (isBlockOf(node, ['xdescribe', 'xit', 'xtest'])) return true;
+  if (!isBlockOf(node, ['describe', 'it', 'suite', 'test'])) return false;
+  const isSet = (option: Node | undefined): boolean => option?.type === 'Literal' && !!option.value;
+  return (
+    nodesOfType(node.callee, 'MemberExpression').some((one) => propertyName(one) === 'skip') ||
+    node.arguments.some((one) => isSet(propertyValue(one, 'skip')))
+  );
+}
+
+/** True in a test case or a hook that is skipped. The body of a skipped `describe` itself still runs. */
+export const isSkipped = (node: Node): boolean =>
+  ancestorsOf(node).some(isSkippedBlock) &&
+  ancestorsOf(node).some((one) => isTestCase(one) || isBlockOf(one, ['xit', 'xtest', ...HOOKS]));
+
+/** True for `expect(…)` and `assert(…)`, and for the calls that are chained to them. */
+export const isAssertion = (node: Node): boolean =>
+  node.type === 'CallExpression' && ['assert', 'expect'].includes(propertyName(rootOf(node)) ?? '');
 
 /** True if a node runs before every test case of its file. */
 export function precedesAllCases(node: Node): boolean {

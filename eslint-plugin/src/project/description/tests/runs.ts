@@ -1,31 +1,24 @@
-/** Decides whether a suite may run a piece of the application, by climbing from that code to its callers. */
+/** Decides whether a suite is shown to run a piece of the application, or may run it, by climbing from that code to its callers. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import {
-  calleeName,
   classOf,
-  functionOf,
   functionsAround,
   isCallOf,
   isWriteTarget,
   parentOf,
-  stringValue,
   wrapped,
 } from '../../../semantic/syntax/ast.ts';
-import { select, valuesOf } from '../../../semantic/resolution/definitions.ts';
-import { chainedCall, invocationOf } from '../../../semantic/syntax/functions.ts';
-import { IMPORTS, WITH_TESTS } from '../../../semantic/reach.ts';
+import { select, targetOf, valuesOf } from '../../../semantic/resolution/definitions.ts';
+import { chainedCall, invocationOf, isInvocation } from '../../../semantic/syntax/functions.ts';
+import { IMPORTS, PROJECT, RECEIVERS, WITH_TESTS } from '../../../semantic/reach.ts';
 import { callersOf, referencesTo } from '../../../semantic/resolution/references.ts';
-import {
-  fileOf,
-  hasNodeOfType,
-  nodesIn,
-  projectOf,
-  SearchTooLarge,
-  sourceOf,
-} from '../../../semantic/sources.ts';
-import type { CallExpression, ClassNode, FunctionNode, Node } from '../../../support/types.ts';
-import { callsIn, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.ts';
-import { listSpies, membersNamed, nodesNamed } from './stubs.ts';
+import { fileOf, hasNodeOfType, nodesIn, projectOf, sourceOf, trySearch } from '../../../semantic/sources.ts';
+import { targetsOf } from '../../../semantic/resolution/targets.ts';
+import { signaturesOf } from '../../../semantic/types/contracts.ts';
+import type { ClassNode, FunctionNode, Node } from '../../../support/types.ts';
+import { callsIn, isSkipped, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.ts';
+import { findControllerRoute, findRegisteredRoute, isNeverRequested, listRequestsFor } from './routes.ts';
+import { listSpies, membersNamed, nodesNamed, onlyHandlesStub } from './stubs.ts';
 import type { Suite } from './suite.ts';
 import { listLoadedByCall } from './test-files.ts';
 
@@ -34,43 +27,58 @@ const MAX_FUNCTIONS = 60;
 
 /** @param beside a node of the suite; test cases other than its own are then left out */
 export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
+  return trySearch(() => climb(suite, target, { beside, guesses: true })) ?? true;
+}
+
+/** True if resolved calls lead from a test case to the code. Only such a test may be edited. */
+export function isShownToRun(suite: Suite, target: Node): boolean {
+  return trySearch(() => climb(suite, target, { beside: undefined, guesses: false })) ?? false;
+}
+
+interface Climb {
+  readonly beside: Node | undefined;
+  /** Whether a step that cannot be read counts as a call. */
+  readonly guesses: boolean;
+}
+
+function climb(suite: Suite, target: Node, { beside, guesses }: Climb): boolean {
   const ownCase = beside && ancestorsOf(beside).findLast(isTestCase);
   const isInScope = (node: Node): boolean =>
-    !isOnlyInspected(node) && (!ownCase || (ancestorsOf(node).findLast(isTestCase) ?? ownCase) === ownCase);
+    !isOnlyInspected(node) &&
+    !onlyHandlesStub(node) &&
+    !isSkipped(node) &&
+    (!ownCase || (ancestorsOf(node).findLast(isTestCase) ?? ownCase) === ownCase);
   const [nodes, functions] = [new Set([target]), new Set<FunctionNode>()];
-  try {
-    for (const node of nodes) {
-      if (suite.programs.includes(sourceOf(node).ast)) {
-        if (isInScope(node)) return true;
-        continue;
-      }
-      if (!suite.loads(fileOf(node).path) || functionsAround(node).some((fn) => isReplaced(suite, fn)))
-        continue;
-      if (isBehindOtherRoute(suite, node)) continue;
-      const fn = functionsAround(node).at(-1);
-      const holder = fn ? null : findWrappingCall(suite, node);
-      if (holder) {
-        for (const reference of referencesTo(holder)) nodes.add(reference);
-        continue;
-      }
-      if (!fn || functions.size > MAX_FUNCTIONS) return true;
-      if (functions.has(fn)) continue;
-      functions.add(fn);
-      if (
-        listAccesses(suite, fn).some(isInScope) ||
-        isImportedForEffect(suite, fn) ||
-        isImportedWhole(suite, fn)
-      )
-        return true;
-      const { calls, passedOn, possible, unreadable } = callersOf(fn, WITH_TESTS);
-      if (unreadable || mayBeCalledByFramework(suite, fn, calls.length > 0)) return true;
-      for (const caller of [...calls, ...passedOn, ...possible]) if (!isInType(caller)) nodes.add(caller);
+  for (const node of nodes) {
+    if (suite.programs.includes(sourceOf(node).ast)) {
+      if (isInScope(node)) return true;
+      continue;
     }
-    return false;
-  } catch (error) {
-    if (error instanceof SearchTooLarge) return true;
-    throw error;
+    if (!suite.loads(fileOf(node).path) || functionsAround(node).some((fn) => isReplaced(suite, fn)))
+      continue;
+    const route = findRegisteredRoute(node);
+    if (isNeverRequested(suite, route)) continue;
+    if (listRequestsFor(suite, route).some(isInScope)) return true;
+    const fn = functionsAround(node).at(-1);
+    const holder = fn ? null : findWrappingCall(suite, node, guesses);
+    if (holder) {
+      for (const reference of referencesTo(holder, guesses ? PROJECT : WITH_TESTS)) nodes.add(reference);
+      continue;
+    }
+    if (!fn && (guesses || isInvocation(node))) return true;
+    if (functions.size > MAX_FUNCTIONS) return guesses;
+    if (!fn || functions.has(fn)) continue;
+    functions.add(fn);
+    if (listRequestsFor(suite, findControllerRoute(fn)).some(isInScope)) return true;
+    if (listAccesses(suite, fn, guesses).some(isInScope)) return true;
+    if (guesses && (isImportedForEffect(suite, fn) || isImportedWhole(suite, fn))) return true;
+    if (isImportedWhole(suite, fn) && listCallsOf(suite, fn).some(isInScope)) return true;
+    const { calls, passedOn, possible, unreadable } = callersOf(fn, WITH_TESTS);
+    if (guesses && (unreadable || mayBeCalledByFramework(suite, fn, calls.length > 0))) return true;
+    const namesakes = possible.filter((one) => !isInType(one) && refersTo(one, fn, guesses));
+    for (const caller of [...calls, ...passedOn, ...namesakes]) if (!isInType(caller)) nodes.add(caller);
   }
+  return false;
 }
 
 /** True for the function in `expect(ship).toBeDefined()` and `typeof ship`. */
@@ -78,28 +86,15 @@ const isOnlyInspected = ({ parent }: Node): boolean =>
   parent?.type === 'UnaryExpression' ||
   (!!parent && isCallOf(parent, ['expect']) && isCallOf(chainedCall(parent), ['toBeDefined']));
 
-/** True in the handler of `app.post('/orders', …)`, if the suite spells out the path of each request, and never that one. */
-function isBehindOtherRoute(suite: Suite, node: Node): boolean {
-  const isRequest = (call: Node): call is CallExpression =>
-    isCallOf(call, ['delete', 'get', 'patch', 'post', 'put']);
-  const route = [node, ...functionsAround(node)].flatMap(({ parent }) => parent ?? []).find(isRequest);
-  const path = route?.arguments[0] && !functionOf(route) ? stringValue(route.arguments[0]) : null;
-  if (!route || !path?.startsWith('/') || nodesNamed(suite, 'supertest').length === 0) return false;
-  const sent = suite.programs.flatMap(callsIn).filter((call) => calleeName(call) === calleeName(route));
-  const isUnmentioned = (segment: string): boolean =>
-    /^[\w-]+$/.test(segment) && !suite.programs.some((program) => sourceOf(program).text.includes(segment));
-  return sent.every(({ arguments: [url] }) => url?.type === 'Literal') && path.split('/').some(isUnmentioned);
-}
-
 /** For the function in `const handler = traced(async () => …)`, that call: other files reach the function through its result. */
-function findWrappingCall({ programs }: Suite, node: Node): Node | null {
+function findWrappingCall({ programs }: Suite, node: Node, guesses: boolean): Node | null {
   const { path, project } = fileOf(node);
   const init = ancestorsOf(node).find((each) => each.type === 'VariableDeclarator')?.init;
-  const isImported = programs.some((program) => project.mayUse(fileOf(program).path, path));
+  const mayBeCalledUnseen = guesses && programs.some((program) => project.mayUse(fileOf(program).path, path));
   return (isFunction(node) || node.parent?.type === 'Property') &&
     init?.type === 'CallExpression' &&
-    !isImported &&
-    referencesTo(init).length > 0
+    !mayBeCalledUnseen &&
+    (!guesses || referencesTo(init).length > 0)
     ? init
     : null;
 }
@@ -107,11 +102,23 @@ function findWrappingCall({ programs }: Suite, node: Node): Node | null {
 const isInType = (node: Node): boolean =>
   /^TS(?:\w+Signature|AbstractMethodDefinition)$/.test(node.type) || node.parent?.type === 'TSTypeQuery';
 
-/** Tests get their subject from containers and casts, and call private methods, so an access by name counts as a call. */
-const listAccesses = (suite: Suite, fn: FunctionNode): Node[] =>
-  nodesNamed({ programs: suite.programs.slice(0, 1) }, functionName(fn) ?? '').filter(
-    (node) => node.type === 'MemberExpression' || node.parent?.type === 'ObjectPattern',
-  );
+/** Tests get their subject from containers and casts, and call private methods, which the search for callers leaves out. */
+const listAccesses = (suite: Suite, fn: FunctionNode, guesses: boolean): Node[] =>
+  nodesNamed({ programs: suite.programs.slice(0, 1) }, functionName(fn) ?? '')
+    .filter((node) => node.type === 'MemberExpression' || node.parent?.type === 'ObjectPattern')
+    .filter((node) => refersTo(node.type === 'Property' ? node.value : node, fn, guesses));
+
+/** @param ifUnknown the answer for an expression that resolves neither to this function nor only to others */
+function refersTo(access: Node, fn: FunctionNode, ifUnknown: boolean): boolean {
+  const values = valuesOf(access, RECEIVERS);
+  if (values.some(({ node }) => node === fn)) return true;
+  const isResolved = values.length > 0 && values.every(({ node }) => node && isFunction(node));
+  // A variable that is declared with a base class or an interface may hold this function's object.
+  const call = invocationOf(access);
+  if (call?.type !== 'CallExpression' || !(isResolved || signaturesOf(fn).length > 0)) return ifUnknown;
+  const { functions, gap } = targetsOf(call);
+  return functions.includes(fn) || (!!gap && !isResolved && ifUnknown);
+}
 
 /** After `import './worker.js'`, a test does not show how it drives that file. */
 const isImportedForEffect = ({ programs }: Suite, fn: FunctionNode): boolean =>
@@ -135,6 +142,12 @@ function isImportedWhole({ programs }: Suite, fn: FunctionNode): boolean {
   );
 }
 
+/** The search for callers goes by the function's own name, which a default export does not have. */
+const listCallsOf = ({ programs }: Suite, fn: FunctionNode): Node[] =>
+  programs
+    .flatMap(callsIn)
+    .filter(({ callee }) => callee.type === 'Identifier' && targetOf(callee, IMPORTS) === fn);
+
 /** Calls that start an application, which then calls its decorated methods and hooks. */
 const STARTS_APPLICATION = [
   'createNestApplication',
@@ -148,6 +161,7 @@ const STARTS_APPLICATION = [
 /** A base class calls the methods that a class overrides, and a started application those that it finds by itself. */
 function mayBeCalledByFramework(suite: Suite, fn: FunctionNode, hasCallers: boolean): boolean {
   if (!hasCallers && classOf(fn)?.superClass) return true;
+  if (isNeverRequested(suite, findControllerRoute(fn))) return false;
   const isDecorated = !!classOf(fn) && hasNodeOfType(fn.parent, 'Decorator');
   return (
     (isDecorated || !hasCallers) &&
@@ -208,7 +222,9 @@ function mayInstantiate(suite: Suite, owner: ClassNode): boolean {
   return [...named, ...inApplication].some((node) => {
     const parent = parentOf(wrapped(node));
     const isLookedUp = isCallOf(parent, ['get', 'Inject', 'inject']);
-    return !/^(?:TS|Import)/.test(parent?.type ?? '') && !isProviderToken(node) && !isLookedUp;
+    // A logger gets the class's name as its context.
+    const isNamed = parent?.type === 'MemberExpression' && propertyName(parent) === 'name';
+    return !/^(?:TS|Import)/.test(parent?.type ?? '') && !isProviderToken(node) && !isLookedUp && !isNamed;
   });
 }
 

@@ -1,5 +1,5 @@
 /** Finds where test code stands in for a method, and what it asserts about the calls. Methods are matched by name. */
-import { childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import {
   calledOn,
   calleeName,
@@ -20,6 +20,8 @@ import { resolve, soleValueOf } from '../../../semantic/resolution/values.ts';
 import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.ts';
 import { ARGUMENT_MATCHERS, callsIn, isStubMember, readsArguments, SETS_REPLY, SPIES } from './frameworks.ts';
+import { isListedName } from './listed-names.ts';
+import { mayReadFromCalls } from './recorded-calls.ts';
 import type { Suite } from './suite.ts';
 import { isImportedByTests, listTestImporters } from './test-files.ts';
 
@@ -216,8 +218,8 @@ export function mayReadArgument(use: StubUse, position: number | null): boolean 
   const index = members.findIndex(readsArguments);
   if (index < 0) return false;
   if (members[index] === 'calls') {
-    const [first, second = ''] = members.slice(index + 1).filter((member) => member !== 'arguments');
-    return first !== 'length' && (position === null || !/^\d+$/.test(second) || Number(second) === position);
+    const calls = ancestorsOf(use.node).find((node) => propertyName(node) === 'calls');
+    return !calls || mayReadFromCalls(calls, position);
   }
   // Sinon compares only as many arguments as the matcher is given.
   const given =
@@ -239,12 +241,3 @@ export function constantReplyOf(stub: Node): unknown {
     node.body.type === 'BlockStatement' && node.body.body.some(({ type }) => type !== 'ReturnStatement');
   return hasEffects ? null : result && constantReplyOf(result);
 }
-
-/** True in `['get', 'del']`, `stubs('get', 'del')` and `const DEL = 'del'`, from which a test may build its double. */
-export const isListedName = ({ type, parent }: Node): boolean =>
-  type === 'Literal' &&
-  (parent.type === 'ArrayExpression' ||
-    parent.type === 'VariableDeclarator' ||
-    (parent.type === 'CallExpression' &&
-      parent.arguments.length > 1 &&
-      parent.arguments.every((one) => one.type === 'Literal' || constantTextOf(one) !== null)));

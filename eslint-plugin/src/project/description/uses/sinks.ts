@@ -32,6 +32,7 @@ import {
 import type { KeySink } from '../../key-search/ends.ts';
 import { isWrapper } from '../../key-search/keys.ts';
 import { callersOf } from '../../../semantic/resolution/references.ts';
+import { onlyLogsKeptKey } from './kept-keys.ts';
 import { describeReader, worstOf } from './readers.ts';
 import { describeCommand } from './roles.ts';
 import { isCollection, libraryOf } from '../../../semantic/redis/clients.ts';
@@ -80,7 +81,7 @@ export const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
 /** @param sent what a run saw the command do. A wrapper may build its options, so that only a run shows an acquire. */
 export function readSink(
-  { node, stack, isDistinctive }: Pick<KeySink, 'isDistinctive' | 'node' | 'stack'>,
+  { node, stack, isDistinctive, path }: Pick<KeySink, 'isDistinctive' | 'node' | 'stack'> & Partial<KeySink>,
   lock: FileLock,
   acts: readonly LockCall[],
   sent?: Effect['kind'],
@@ -88,10 +89,11 @@ export function readSink(
   const sender = node.parent;
   if (sender?.type !== 'CallExpression')
     return isDistinctive && sender && passesKeyOn(sender) ? 'notFollowed' : null;
-  // A key that is stored as a map's value can be fetched again.
   const receiver = calledOn(sender);
-  if (receiver && isCollection(receiver, PROJECT))
-    return isDistinctive && sender.arguments[1] === node ? 'notFollowed' : null;
+  if (receiver && isCollection(receiver, PROJECT)) {
+    const isKept = isDistinctive && sender.arguments[1] === node;
+    return isKept && !(path && onlyLogsKeptKey(receiver, path)) ? 'notFollowed' : null;
+  }
   if (
     leavesKeyAlone(sender) ||
     reachesOtherStore(node, sender, lock) ||

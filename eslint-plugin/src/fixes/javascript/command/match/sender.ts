@@ -18,6 +18,7 @@ import { mayImportRuntime, supportsRuntime } from '../../../manifest.ts';
 import { caveatAt, decline, type Caveat } from '../../../draft/index.ts';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.ts';
 import { clientText } from '../client.ts';
+import { standInsAnswer } from '../stand-in-eval.ts';
 import type { LuaNote } from '../../../texts/lua-notes.ts';
 import { Names } from '../../text/names.ts';
 import { ttlOf, type Ttl } from '../operands.ts';
@@ -77,7 +78,10 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   // The copy of a wrapper gets one key where the original takes a list.
   const isPerKey = !!within?.oneKey;
   const channel = channelOf(command, use.wrappers.length > 0 || isPerKey);
-  const [{ library }, doubts] = [channel, [...channel.doubts]];
+  const { library } = channel;
+  const doubts = channel.doubts.filter(
+    ({ change }) => change !== 'stubClient' || !standInsAnswer(use, channel),
+  );
   if (channel.reply === 'callback') decline('answersCallback', call);
   if (!isPerKey && mayBeList(key)) decline('severalKeys', call);
   const receiver = command.receiver ? matchClient(use, command.receiver, all) : { client: '' };
@@ -90,7 +94,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
     return { kind: 'script', script, ...receiver, requires, doubts };
   }
   // The runtime would refuse a stub, which can be given an `eval`.
-  const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
+  const mayBeStub = channel.doubts.some(({ change }) => change === 'stubClient');
   const findObstacle = (): LuaNote | null => {
     if (newValue) return 'luaForNewValue';
     if (needsScript) return needsScript;
