@@ -1,46 +1,28 @@
-/** Runs the tests of the cases in `fixtures/fixes/tests` under Vitest, after their fix. */
-import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+/** Runs the tests that the golden cases contain, before and after their fixes. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { projectForTest, writeFiles, type Files } from '../../support/project.ts';
-import { V8_FLAGS } from '../../support/v8-flags.ts';
-import { fixProject } from './fix-project.ts';
+import type { Files } from '../../support/project.ts';
+import { ownRedis } from '../../support/redis.ts';
+import { fixProject, type Fixed } from './fix-project.ts';
 import { readCase } from './golden/case-file.ts';
+import { isTestFile, runTests } from './golden/run-tests.ts';
 
-const FOLDER = join(import.meta.dirname, '../fixtures/fixes/tests');
-const MODULES = join(import.meta.dirname, '../../../node_modules');
+const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 
-/** One run for all projects. Each case replaces its client, so nothing connects. */
-function runVitest(projects: ReadonlyMap<string, Files>): Record<string, string> {
-  const packages = ['ioredis', 'ioredis-mock', 'lockproof', 'redis', 'vitest'];
-  const { folder: root } = projectForTest({}, { packages });
-  const configs = [...projects].map(([name, files]) => {
-    writeFiles(join(root, name), files);
-    return {
-      ...('vitest.config.js' in files && { extends: join(root, name, 'vitest.config.js') }),
-      root: join(root, name),
-      test: { name, globals: true, pool: 'threads', server: { deps: { external: ['/runtime/dist/'] } } },
-    };
-  });
-  const config = JSON.stringify({ test: { projects: configs } }).replaceAll(
-    '"/runtime/dist/"',
-    '/runtime.dist/',
-  );
-  writeFileSync(join(root, 'vitest.config.mjs'), `export default ${config};`);
-  const args = [
-    ...V8_FLAGS,
-    join(MODULES, 'vitest/vitest.mjs'),
-    'run',
-    '--reporter=json',
-    '--outputFile=results.json',
-    '--maxWorkers=1',
-  ];
-  spawnSync(process.execPath, args, { cwd: root, env: { ...process.env, REDIS_URL: join(root, 'no.sock') } });
-  const { testResults } = JSON.parse(readFileSync(join(root, 'results.json'), 'utf8')) as {
-    testResults: { name: string; status: string }[];
-  };
-  return Object.fromEntries(testResults.map(({ name, status }) => [relative(root, dirname(name)), status]));
+const { server } = await ownRedis();
+
+const cases = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.txtar'))
+  .map((name) => ({ name: name.replace(/\W+/g, '-'), ...readCase(readFileSync(join(FOLDER, name), 'utf8')) }))
+  .filter(({ files }) => Object.keys(files).some(isTestFile));
+
+/** True if a fix says that it has updated a test, and none names a test that is left to the user. */
+function claimsUpdate({ applied }: Fixed): boolean {
+  const texts = applied
+    .flatMap(({ fix }) => fix.changes)
+    .filter(({ en }) => /\btest/.test(en.split(' (')[0] ?? ''));
+  return texts.length > 0 && texts.every(({ en }) => / now (?:answers|expects|has|pass) /.test(en));
 }
 
 const withoutRelease = (files: Files): Files =>
@@ -51,18 +33,26 @@ const withoutRelease = (files: Files): Files =>
     ]),
   );
 
-test('a test passes after its fix, and an updated one fails without the release', async () => {
-  const [projects, expected] = [new Map<string, Files>(), new Map<string, string>()];
-  const add = (name: string, files: Files, status: string): void => {
-    projects.set(name, files);
-    expected.set(name, status);
-  };
-  for (const name of readdirSync(FOLDER).filter((each) => !each.startsWith('jest-'))) {
-    const { files, options, outcome } = readCase(readFileSync(join(FOLDER, name), 'utf8'));
-    if (outcome === 'unchanged') continue;
-    const fixed = await fixProject(files, options);
-    add(name, fixed.files, 'passed');
-    if (name.startsWith('updates-')) add(`${name} without release`, withoutRelease(fixed.files), 'failed');
+test('a test passes after a safe fix, and after a fix that says it has updated the test', async () => {
+  const [passing, failing] = [new Map<string, Files>(), new Map<string, Files>()];
+  for (const { name, files, options } of cases) {
+    const safe = await fixProject(files, { ...options, apply: 'safe' });
+    const isOffered = safe.left.some(({ fix }) => fix.kind === 'unsafe');
+    const unsafe = isOffered ? await fixProject(files, { ...options, apply: 'unsafe' }) : null;
+    const updated = unsafe && claimsUpdate(unsafe) ? unsafe.files : null;
+    for (const path of Object.keys(files).filter(isTestFile))
+      expect(safe.files[path], `A safe fix leaves the test of ${name} unchanged`).toBe(files[path]);
+    if (safe.applied.length > 0 || updated) passing.set(`${name}-before`, { ...safe.files, ...files });
+    if (safe.applied.length > 0) passing.set(`${name}-safe`, safe.files);
+    if (updated) passing.set(`${name}-updated`, updated);
+    // An update must not make a test pass whatever the code does.
+    if (updated && name.startsWith('tests-updates-'))
+      failing.set(`${name}-without-release`, withoutRelease(updated));
   }
-  expect(runVitest(projects)).toEqual(Object.fromEntries(expected));
+  const outcomes = runTests(new Map([...passing, ...failing]), server.url);
+  const unexpected = [
+    ...[...passing.keys()].filter((name) => outcomes.get(name) !== 'passed'),
+    ...[...failing.keys()].filter((name) => (outcomes.get(name) ?? 'passed') === 'passed'),
+  ];
+  expect(unexpected.map((name) => `${name}: ${outcomes.get(name) ?? 'not run'}`)).toEqual([]);
 });
