@@ -102,7 +102,7 @@ describe('a command that is sent through its function', () => {
         'a.js': `${START}const send = ${SEND};
 export async function ship(id) {
   const key = 'dock:lock:' + id, token = crypto.randomUUID();
-  if (!(await send('set', ${WORDS}))) return;
+  if (!(await redis.set(${WORDS}))) return;
   try { await load(id); } finally { await send('del', key); }
 }`,
       },

@@ -271,9 +271,7 @@ export class Clients {
       return undefined;
     if (name === 'set' && hasCustomNxOption(args))
       return () => this.dispatch({ name: 'setnx', args: [...args.slice(0, 2), UNKNOWN_TTL] }, call);
-    // `client[name].apply(client, args)` sends any command, as a raw method does.
-    const sender = /^(?:apply|call)$/.test(calledName(call.site)) ? sentBy(name, call) : call;
-    return () => this.dispatch({ name, args }, sender, this.kindOf(self));
+    return () => this.dispatch({ name, args }, call, this.kindOf(self));
   }
 
   /** @param spelledFor the client whose own method is called; null if the arguments have the server's form */
