@@ -3,7 +3,7 @@
  *
  *     eval: async (_script, _count, key, token) => (values.get(key) === token ? Number(values.delete(key)) : 0)
  */
-import { isFunction } from 'lockproof-engine/syntax';
+import { contains, isFunction } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
 import { listEffects } from '../../../semantic/effects/index.ts';
 import { conditionsAround, isEquality, splitCondition } from '../../../semantic/flow/reply-uses.ts';
@@ -49,14 +49,18 @@ function deletesForOwner(fn: FunctionNode, { key, token }: Record<'key' | 'token
     calleeName(node) === 'get' &&
     isOnKey(node) &&
     textOf(calledOn(node) ?? node) === textOf(store);
-  const [condition, further] = conditionsAround(removal).flatMap(splitCondition);
+  const [condition, further] = conditionsAround(removal)
+    .filter(([test]) => contains(fn, test))
+    .flatMap(splitCondition);
   const [test, isTrue] = condition ?? [];
   if (further || !isEquality(test) || test.operator.startsWith('=') !== isTrue) return false;
   const sides = [test.left, test.right].map((side) => resolve(side));
   return (
     sides.some(isRead) &&
     sides.some((side) => pathOf(side, fn) === token) &&
-    listEffects(fn.body).every((effect) => effect === removal || isRead(effect))
+    listEffects(fn.body).every(
+      (effect) => effect === removal || isRead(effect) || isCallOf(effect, ['Number']),
+    )
   );
 }
 

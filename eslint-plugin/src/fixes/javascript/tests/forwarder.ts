@@ -150,7 +150,7 @@ const calledOnTyped = (call: CallExpression): boolean =>
 /** A test that resets all members of its double in a loop expects each to be a mock. */
 function isEnumerated(double: Node): boolean {
   const name = findOwnName(double);
-  const [declared] = (name && variableNamed(double, name)?.identifiers) || [];
+  const [declared] = variableNamed(double, name ?? '')?.identifiers ?? [];
   return readsOfName(declared).some((read) => {
     const { parent } = wrapped(read);
     return parent?.type === 'ForInStatement' || isCallOf(parent, ['entries', 'keys', 'values']);
