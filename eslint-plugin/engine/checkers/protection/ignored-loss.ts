@@ -343,7 +343,7 @@ function ignoresLoss(baselineTrace: Trace, lost: Trace, renewal: Command, { acqu
       .slice(...(trace.stepResults[step]?.events ?? []))
       .filter((event) => event.kind !== 'log' && !fetchesClient(event) && !lateEvents.includes(event))
       .filter(
-        (event) => trace.context.hasThreads || !forgetsTimer(event, renewal, trace) || mayBeAsked(event),
+        (event) => !!trace.context.hasThreads || !forgetsTimer(event, renewal, trace) || mayBeAsked(event),
       );
     return countOccurrences(eventIds(observable));
   };
