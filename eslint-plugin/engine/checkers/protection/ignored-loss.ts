@@ -18,6 +18,7 @@ import { commandSpec } from '../../knowledge/commands.ts';
 import { LIBRARIES } from '../../knowledge/libraries.ts';
 import { eventIds } from '../../lock/contended-run.ts';
 import { replayExpiry } from '../../lock/key-on-path.ts';
+import { isDetached, isDiscarded } from '../../lock/promise-use.ts';
 import { hasEffect, isPartOfAcquire, type KeyUse } from '../../lock/uses.ts';
 import { listWorkEvents } from '../../lock/work.ts';
 import { outlineScript } from '../../lua/standalone/outline.ts';
@@ -63,6 +64,8 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     const lost = replay({ interleaving: { at: command.number, when } });
     const refused = lost.commands[command.number];
     if (!refused || causes(refused, 'delete', 'extend')) continue;
+    // A SET without XX never fails, so no run shows what a test of its reply would do.
+    if (!isGuarded && causes(refused, 'write') && !dropsReply(command)) continue;
     const isIgnored = renews
       ? !reactsToLoss(lost, command, lock) &&
         !isNoticedByOwnerCheck(command, lock) &&
@@ -154,6 +157,10 @@ function isPlainRenewal(use: KeyUse, lock: KeyContext): boolean {
   if (!release) return isExpire;
   return listWorkEvents(baselineTrace, keyState, command.eventIndex, release.eventIndex).length > 0;
 }
+
+/** True for a command that is a statement, or the whole body of a timer. */
+const dropsReply = ({ site, activation }: Command): boolean =>
+  isDiscarded(site) || isDetached(site) || (!!activation.repeat && activation.fn?.body === site);
 
 const reactsToLoss = (lost: Trace, renewal: Command, { baselineTrace, keyState }: KeyContext): boolean =>
   !ignoresLoss(baselineTrace, lost, renewal, keyState) || stopsCommands(baselineTrace, lost, keyState);
