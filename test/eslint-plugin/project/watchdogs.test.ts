@@ -1,5 +1,6 @@
 /** A watchdog has to stop the work when its renewal fails. To log that, or to stop its own timer, is not enough. */
-import { describe } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { setUp } from '../../support/hosts/api.ts';
 import type { Files } from '../../support/project.ts';
 import { ACQUIRE, HELPERS, judgeEach, reportsEach, START } from './judge.ts';
 
@@ -169,4 +170,30 @@ describe('an EXPIRE whose reply the request drops', () => {
       ['blindRenew'],
     ],
   });
+});
+
+test("the EXPIRE behind a takeover's SET is no ignored renewal", async () => {
+  const findings = await setUp({
+    'berth.js': `export class BerthLock {
+  async onArrival() {
+    const key = this.port.keyOf('lock', this.ship);
+    const now = Math.round(Date.now() / 1000), deadline = now + 61;
+    const reply = await this.port.redis.setnx(key, deadline);
+    if (reply === true || reply === 1) {
+      await this.port.redis.expire(key, 60);
+      return true;
+    }
+    const stored = await this.port.redis.get(key);
+    if (now <= (stored ? parseInt(stored) : 0)) return false;
+    await this.port.redis.set(key, deadline);
+    await this.port.redis.expire(key, 60);
+    return true;
+  }
+  async onDeparture() {
+    await this.port.redis.del(this.port.keyOf('lock', this.ship));
+  }
+}`,
+  }).findings('berth.js');
+  expect(findings.join()).toContain('compareThenRenew');
+  expect(findings.join()).not.toContain('droppedRenewal');
 });

@@ -154,8 +154,14 @@ function isPlainRenewal(use: KeyUse, lock: KeyContext): boolean {
     return true;
   const release = findReleaseInStep(baselineTrace, keyState, lock.uses);
   // A helper's run has no work. Its EXPIRE can only be a renewal, whereas a SET may mark the work as done.
-  if (!release) return isExpire;
+  if (!release) return isExpire && !completesSet(command, baselineTrace);
   return listWorkEvents(baselineTrace, keyState, command.eventIndex, release.eventIndex).length > 0;
+}
+
+/** True for the EXPIRE of `SET key …; EXPIRE key …`, as in a takeover. It gives that SET its TTL, and renews nothing. */
+function completesSet({ number, activation, args }: Command, { commands }: Trace): boolean {
+  const before = commands[number - 1];
+  return before?.activation === activation && before.name === 'set' && before.args[0]?.id === args[0]?.id;
 }
 
 /** True for a command that is a statement, or the whole body of a timer. */
