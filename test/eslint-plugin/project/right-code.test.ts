@@ -23,7 +23,9 @@ export async function releaseCrane(id, token) { return (await redis.eval(UNLOCK,
     ],
     'unless the caller forces it': [crane(`if (options.force) { ${TAKE} } ${OVERWRITE}`), ['setWithoutNx']],
     'whether or not it is forced': [
-      crane(`if (options.force) await warn(id); const reply = await redis.set(key, token, 'PX', 8000); return !!reply;`),
+      crane(
+        `if (options.force) await warn(id); const reply = await redis.set(key, token, 'PX', 8000); return !!reply;`,
+      ),
       ['setWithoutNx'],
     ],
     'behind another option': [crane(`if (options.isFast) { ${OVERWRITE} } ${TAKE}`), ['setWithoutNx']],
@@ -120,7 +122,10 @@ await ship(7, ${store});`,
       ),
       [],
     ],
-    'in a subclass of Map': [noting('export class Notes extends Map { del(key) { return this.delete(key); } }'), []],
+    'in a subclass of Map': [
+      noting('export class Notes extends Map { del(key) { return this.delete(key); } }'),
+      [],
+    ],
     'that returns a promise': [
       noting(
         'export class Notes { all = new Map(); del(key) { return Promise.resolve(this.all.delete(key)); } }',
