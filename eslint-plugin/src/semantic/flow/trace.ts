@@ -42,6 +42,7 @@ export interface Flow {
 }
 
 const MAX_STEPS = 5_000;
+/** Counted from where the string was last built. An id may have passed through several calls before it becomes a part of a key. */
 const MAX_CALL_DEPTH = 5;
 const ITERATES = new RegExp(`${VISITS_ITEMS.source}|^then$`);
 const KEEPS_VALUE = new Set(['Array.from', 'Promise.all', 'Promise.resolve', 'Set', 'String', 'util.format']);
@@ -234,7 +235,7 @@ function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
     const parameter = parametersOf(fn)[index] ?? fn.params.find(({ type }) => type === 'RestElement');
     // A stand-in such as `async del() {}` ignores the value.
     if (!parameter && all.length > 1 && !nodesByName(fn).has('arguments')) return [];
-    return parameter && flow.stack.length < MAX_CALL_DEPTH
+    return parameter && flow.stack.length - flow.source.stack.length < MAX_CALL_DEPTH
       ? bind(parameter, { ...flow, stack: [call, ...flow.stack] })
       : null;
   });
