@@ -8,6 +8,7 @@ import { listModuleMocks, listOriginals, type ModuleMock } from './frameworks.ts
 import {
   followImports,
   importsUnknownFile,
+  isSeparateTest,
   isTestCode,
   listLoadedByCall,
   listManualMocks,
@@ -60,11 +61,13 @@ export function openSuite(from: Node, entry: string): Suite {
   );
   const graph = JSON.stringify([[...own, ...named.filter((path) => !replaced.has(path))], [...replaced]]);
   const hasUnknownImport = tracked(() => importsUnknownFile(project, entry));
+  const mayLoadUnseen = (path: string): boolean =>
+    hasUnknownImport() && !isSeparateTest(project, entry, path);
   return {
     programs,
     mocks,
     overridden,
-    loads: (path) => !replaced.has(path) && (hasUnknownImport() || isLoaded(project, graph, path)),
+    loads: (path) => !replaced.has(path) && (mayLoadUnseen(path) || isLoaded(project, graph, path)),
   };
 }
 

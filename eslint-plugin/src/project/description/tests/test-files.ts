@@ -213,6 +213,8 @@ export const listLoadedByCall = (project: Sources, path: string): string[] =>
     ([, specifier = '']) => project.resolve(path, specifier) ?? [],
   );
 
+const COMPUTED_IMPORT = /\b(?:import|require)\(\s*[\w`]/;
+
 /** True for a computed specifier, build output, and an alias that only the runner's configuration resolves. */
 export function importsUnknownFile(project: Sources, path: string): boolean {
   const text = project.textOf(path) ?? '';
@@ -220,7 +222,14 @@ export function importsUnknownFile(project: Sources, path: string): boolean {
     /^(?:[#~$]|@\/|@?src\/|@app\/|\..*\/(?:dist|build)\/)/.test(specifier) &&
     !specifier.endsWith('.json') &&
     project.resolve(path, specifier) === null;
-  return /\b(?:import|require)\(\s*[\w`]/.test(text) || listSpecifiers(text).some(isUnresolved);
+  return COMPUTED_IMPORT.test(text) || listSpecifiers(text).some(isUnresolved);
+}
+
+/** True for a test file that another test does not name. An alias or a stale path in that test cannot lead to its cases. */
+export function isSeparateTest(project: Sources, test: string, path: string): boolean {
+  const text = project.textOf(test) ?? '';
+  const isTest = /[.-](?:test|spec)\.\w+$/.test(path) && project.passes(path, HAS_CASES);
+  return isTest && !COMPUTED_IMPORT.test(text) && !text.includes(moduleNameOf(path));
 }
 
 /** An import that cannot be resolved leads into another package only if the test names that package's folder or the file. */
