@@ -1,7 +1,7 @@
 /** Finds the tests that a fix would break: those that expect the old commands or value, and fake clients without EVAL. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { pointAt } from '../../project/key-search/mentions.ts';
-import { findTestsOfValue } from '../../project/key-search/value-tests.ts';
+import { findTestsOfValue } from '../../project/description/tests/stored-value.ts';
 import type { Caveat } from '../draft/index.ts';
 import type { Source } from './dialect.ts';
 import { isLiteral } from './nodes.ts';

@@ -6,7 +6,7 @@ import { keyAt } from '../../../project/description/sites/same-key.ts';
 import { isKeptPerProcess } from '../../../project/description/sites/shared-state.ts';
 import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
 import { isMeantToForce } from '../../../project/helpers/fallback-users.ts';
-import { findTestsOfValue } from '../../../project/key-search/value-tests.ts';
+import { findTestsOfValue } from '../../../project/description/tests/stored-value.ts';
 import { WITH_TESTS } from '../../../semantic/reach.ts';
 import { findCallers } from '../../../semantic/resolution/references.ts';
 import { fileOf, projectOf, textOf } from '../../../semantic/sources.ts';
