@@ -1,5 +1,6 @@
 /** Newer and rarer spellings get the verdict of the common ones. */
-import { describe } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { setUp } from '../../support/hosts/api.ts';
 import { judgeEach, reportsEach, START } from './judge.ts';
 
 const RELEASE = "if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost')";
@@ -123,3 +124,32 @@ export async function ship(id) {
     ],
   });
 });
+
+test.each(['Date.now()', 'Temporal.Now.instant().epochMilliseconds'])(
+  'the lock of a job that is due at %s has one key on all paths',
+  async (now) => {
+    const findings = await setUp({
+      'lanes.js': `import { Redis } from 'ioredis';
+const redis = new Redis();
+export class Lanes {
+  async #claim() {
+    for (const text of await redis.zrangebyscoreBuffer('due', 0, ${now})) {
+      const [job, lane] = unpack(text);
+      if (!(await redis.set('lane:lock:' + lane, 'busy', 'EX', 60, 'NX'))) continue;
+      if ((await redis.zrem('due', text)) === 0) {
+        await redis.del('lane:lock:' + lane);
+        continue;
+      }
+      return { job, lane };
+    }
+  }
+  async work(handle) {
+    const claimed = await this.#claim();
+    if (!claimed) return;
+    try { await handle(claimed.job); } finally { await redis.del('lane:lock:' + claimed.lane); }
+  }
+}`,
+    }).findings('lanes.js');
+    expect(findings).toEqual(expect.arrayContaining(['9 blindDelete', '18 blindDelete']));
+  },
+);

@@ -4,9 +4,12 @@ import { matchEitherWay } from '../../glob.ts';
 import { createSpeller } from '../../interpreter/built-in/substrings.ts';
 import {
   concat as joined,
+  isClock,
   itemIndexOf,
   leavesOf,
+  somePart,
   type Instance,
+  type Unknown,
   type Value,
 } from '../../interpreter/values.ts';
 
@@ -50,6 +53,11 @@ export const isIgnored = (key: Value, parts: readonly string[]): boolean =>
 /** The wildcard for a caller-supplied part. */
 const ANY = '*';
 
+/** True for a field of what a query for the current time returns, such as a job that is due. It differs between requests, as an input does. */
+const isFoundByTime = (value: Unknown): boolean =>
+  value.origin === 'member' &&
+  somePart(value, isClock, (part) => (part.kind === 'unknown' ? part.from : null));
+
 /** The key with `*` for caller-supplied parts, which two functions may name differently. */
 export function patternOf(value: Value, depth = 5): string {
   if (depth === 0) return ANY;
@@ -65,7 +73,7 @@ export function patternOf(value: Value, depth = 5): string {
       // An external function's name is part of the pattern: `lockKey(id)` is not `resultKey(id)`.
       if (value.origin === 'result' && value.from.length > 0 && value.name !== 'get')
         return `⟨${value.name}(${value.from.map(inside).join()})⟩`;
-      return dependsOnInput(value) ? ANY : `⟨${symbolicKeyOf(value)}⟩`;
+      return dependsOnInput(value) || isFoundByTime(value) ? ANY : `⟨${symbolicKeyOf(value)}⟩`;
     case 'fresh':
       return `⟨${value.source}⟩`;
     case 'object':
