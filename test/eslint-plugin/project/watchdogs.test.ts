@@ -197,3 +197,26 @@ test("the EXPIRE behind a takeover's SET is no ignored renewal", async () => {
   expect(findings.join()).toContain('compareThenRenew');
   expect(findings.join()).not.toContain('droppedRenewal');
 });
+
+test('a loss that a helper returns is reported only where its handle drops it', async () => {
+  const findings = await setUp({
+    'berth.js': `${START}export class Berths {
+  async acquire(name) {
+    const key = 'berth:lock:' + name, token = crypto.randomUUID();
+    return (await redis.set(key, token, 'PX', 8000, 'NX')) ? new Berth(this, key, token) : null;
+  }
+  async release(key, token) { if ((await redis.get(key)) === token) await redis.del(key); }
+  async extend(key, token, ms) {
+    if ((await redis.get(key)) !== token) return false;
+    await redis.pexpire(key, ms);
+    return true;
+  }
+}
+export class Berth {
+  constructor(berths, key, token) { this.berths = berths; this.key = key; this.token = token; }
+  async release() { await this.berths.release(this.key, this.token); }
+  async extend(ms) { await this.berths.extend(this.key, this.token, ms); this.until = Date.now() + ms; }
+}`,
+  }).findings('berth.js');
+  expect(findings.filter((finding) => finding.endsWith('droppedRenewal'))).toEqual(['18 droppedRenewal']);
+});

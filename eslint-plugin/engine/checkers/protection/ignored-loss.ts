@@ -154,14 +154,18 @@ function isPlainRenewal(use: KeyUse, lock: KeyContext): boolean {
     return true;
   const release = findReleaseInStep(baselineTrace, keyState, lock.uses);
   // A helper's run has no work. Its EXPIRE can only be a renewal, whereas a SET may mark the work as done.
-  if (!release) return isExpire && !completesSet(command, baselineTrace);
+  if (!release) return isExpire && !completesCommand(command, lock);
   return listWorkEvents(baselineTrace, keyState, command.eventIndex, release.eventIndex).length > 0;
 }
 
-/** True for the EXPIRE of `SET key …; EXPIRE key …`, as in a takeover. It gives that SET its TTL, and renews nothing. */
-function completesSet({ number, activation, args }: Command, { commands }: Trace): boolean {
-  const before = commands[number - 1];
-  return before?.activation === activation && before.name === 'set' && before.args[0]?.id === args[0]?.id;
+/**
+ * True if a helper's EXPIRE belongs to the command in front of it on the same key. That is a SET which it gives a TTL, as in a takeover,
+ * or a GET whose test of the owner this run cannot fail.
+ */
+function completesCommand(expire: Command, lock: KeyContext): boolean {
+  const before = lock.baselineTrace.commands[expire.number - 1];
+  if (before?.activation !== expire.activation || before.args[0]?.id !== expire.args[0]?.id) return false;
+  return before.name === 'set' || (before.name === 'get' && !findOwnerCheck(expire, lock));
 }
 
 /** True for a command that is a statement, or the whole body of a timer. */
