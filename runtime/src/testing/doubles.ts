@@ -93,7 +93,8 @@ const refuseScript = (): never =>
 
 /**
  * Makes an object of stubs, a fake or a fake's class answer a release by calling its own `del`, and a renewal by calling its own
- * `expire`. Assertions on those methods keep their meaning. Other scripts go to the double's own `eval`.
+ * `expire`. Assertions on those methods keep their meaning. Other scripts go to the double's own `eval`, and so does a
+ * release if it has no `del`.
  *
  * @returns the same double, with `eval` in its type
  */
@@ -109,7 +110,8 @@ export function answerLockScripts<T extends object>(double: T, options: AnswerOp
       // The runtime retries a failed release in the background, which would call `del` during a later test.
       if (!own && compact(text) === ofRuntime(RELEASE)) return Promise.resolve(-1);
       const script = SCRIPTS.get(compact(text));
-      return script
+      const isOwnRelease = !!own && script?.run === release && !self.del && !self.unlink;
+      return script && !isOwnRelease
         ? answer(self, script, operands, options)
         : Reflect.apply(other, self, [text, ...operands]);
     },

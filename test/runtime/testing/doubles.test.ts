@@ -5,7 +5,7 @@ import { expect, test, vi } from 'vitest';
 type Answering = RedisClient & { eval: (...args: unknown[]) => Promise<unknown> };
 
 const answering = <T extends object>(double: T, options?: AnswerOptions): T & Answering =>
-  answerLockScripts(double, options) as T & Answering;
+  answerLockScripts(double, options);
 
 const RELEASE = `
   if redis.call('get', KEYS[1]) == ARGV[1] then
@@ -68,6 +68,14 @@ test("other scripts go to the double's own eval, which stays a mock", async () =
   await releaseLease(redis, 'k', 'mine');
   expect(redis.eval('return 7')).toBe('own');
   expect(redis.eval).toHaveBeenCalledExactlyOnceWith('return 7');
+});
+
+test('a double without del goes on answering a release with its own eval', async () => {
+  const redis = answerLockScripts({ expire: vi.fn(), eval: vi.fn().mockResolvedValue(1) });
+  expect(await redis.eval(RELEASE, 1, 'k', 'mine')).toBe(1);
+  await renewLease(redis, 'k', 'mine', 2_000);
+  expect(redis.eval).toHaveBeenCalledExactlyOnceWith(RELEASE, 1, 'k', 'mine');
+  expect(redis.expire.mock.calls).toEqual([['k', 2]]);
 });
 
 test('what a double cannot do is named', async () => {
