@@ -7,6 +7,7 @@
  */
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { isCallOf, wrapped } from '../../../semantic/syntax/ast.ts';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
 import { invocationOf } from '../../../semantic/syntax/functions.ts';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
@@ -21,8 +22,11 @@ import { callsIn, isAssertion } from '../../../project/description/tests/framewo
 import { mayRun } from '../../../project/description/tests/runs.ts';
 import {
   expectedArguments,
+  listSpies,
   listStubUses,
   mayReadArgument,
+  membersNamed,
+  nodesNamed,
   stubNamesOf,
   type StubUse,
 } from '../../../project/description/tests/stubs.ts';
@@ -69,6 +73,29 @@ export function listValueDoubts(suite: Suite, use: ChangedUse, runs: Runs): Cave
     .filter((call) => constant !== null && expectsStored(call, constant) && runs(use.call, call));
   return [...ofCalls, ...ofStore.map((call) => describe('testExpectsValue', call))];
 }
+
+/**
+ * The stubs of an owner check's read that reply with the old value. A test knows that value if it is a constant, or if the test fixes
+ * its source, as `vi.spyOn(Math, 'random')` does.
+ */
+export function listReplyDoubts(suite: Suite, acquire: ChangedUse, read: ChangedUse, runs: Runs): Caveat[] {
+  if (!acquire.value) return [];
+  const constant = constantTextOf(acquire.value);
+  const isFixed = callsIn(resolve(acquire.value)).some((source) => isFixedByTests(suite, source));
+  const mayBeOldValue = (reply: Node): boolean =>
+    constantTextOf(reply) !== null && (isFixed || constantTextOf(reply) === constant);
+  return stubNamesOf(read.call)
+    .flatMap((name) => listStubUses(suite, name))
+    .filter((use) => listGivenReplies(use).some(mayBeOldValue) && runs(acquire.call, use.node))
+    .map(({ node }) => describe('testExpectsValue', node));
+}
+
+const listGivenReplies = ({ isAssertion: asserts, call }: StubUse): Node[] =>
+  call && !asserts ? callsIn(call).flatMap((each) => each.arguments.slice(0, 1)) : [];
+
+const isFixedByTests = (suite: Suite, source: CallExpression): boolean =>
+  stubNamesOf(source).some((name) => listSpies(suite, name).length + membersNamed(suite, name).length > 0) ||
+  (qualifiedNameOf(source.callee) === 'Date.now' && nodesNamed(suite, 'setSystemTime').length > 0);
 
 export const listArgumentDoubts = (suite: Suite, { call, position }: MovedCall): Caveat[] =>
   listAssertionsOn(suite, call, position)

@@ -31,4 +31,6 @@ export interface MovedCall {
 export const becomesScript = ({ role, isAtomic }: ChangedUse): boolean =>
   !isAtomic && (role === 'release' || role === 'renew' || role === 'overwrite');
 
+export const isScripted = ({ role, isAtomic }: ChangedUse): boolean => isAtomic && role === 'release';
+
 export const methodOf = ({ command }: ChangedUse): string => calleeName(command.call) ?? '';

@@ -14,9 +14,9 @@ import { defineFact } from '../../../workspace/text-facts.ts';
 import { addCaveats, caveatAt, isDraft, type Candidate, type Caveat } from '../../draft/index.ts';
 import { importsRandomToken } from '../text/names.ts';
 import { passesForClient } from './answering.ts';
-import { listArgumentDoubts, listPassedValueDoubts, listValueDoubts } from './assertions.ts';
+import { listArgumentDoubts, listPassedValueDoubts, listReplyDoubts, listValueDoubts } from './assertions.ts';
 import { examineSuites, namesMethod } from './candidates.ts';
-import { becomesScript, readOf, type ChangedUse, type LockChange } from './change.ts';
+import { becomesScript, isScripted, readOf, type ChangedUse, type LockChange } from './change.ts';
 import {
   findGeneratedDouble,
   listManualMocksOf,
@@ -26,7 +26,7 @@ import {
 } from '../../../project/description/tests/doubles.ts';
 import { CLIENT_WORD, listModuleMocks } from '../../../project/description/tests/frameworks.ts';
 import { isShownToRun, mayRun } from '../../../project/description/tests/runs.ts';
-import { listScriptDoubts, listUnusedMockDoubts } from './scripts.ts';
+import { listBypassedEvalUses, listScriptDoubts, listUnusedMockDoubts } from './scripts.ts';
 import {
   listSpies,
   listStubUses,
@@ -64,6 +64,7 @@ export function findTestDoubts(change: LockChange): Caveat[] {
       ...scripts.flatMap((use) => listScriptDoubts(suite, use, scripts, tracked(runs))),
       ...scripts.flatMap((use) => listUnusedMockDoubts(use, scripts).filter(() => runs(use.call))),
       ...acquires.flatMap((use) => listValueDoubts(suite, use, runs)),
+      ...acquires.flatMap((use) => reads.flatMap((read) => listReplyDoubts(suite, use, read, runs))),
       ...passing.flatMap((passed) => listPassedValueDoubts(suite, passed, passed, runs)),
       ...moved.flatMap((call) => listArgumentDoubts(suite, call)),
       ...suite.mocks
@@ -73,6 +74,8 @@ export function findTestDoubts(change: LockChange): Caveat[] {
         )
         .map(({ call }): Caveat => caveatAt('testMocksCrypto', call)),
     ];
+    if (uses.some(isScripted) && doubts.some(({ testUpdate }) => testUpdate?.change === 'doubleUpdated'))
+      doubts.push(...listBypassedEvalUses(suite));
     const mayEdit =
       doubts.some(({ testUpdate }) => testUpdate) && wanted.targets.some((call) => isShownToRun(suite, call));
     return mayEdit ? doubts : doubts.map(({ change, at = null, name }) => ({ change, at, name }));

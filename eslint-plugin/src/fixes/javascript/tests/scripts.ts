@@ -68,6 +68,12 @@ const listExpectedErrors = (suite: Suite, use: ChangedUse): Caveat[] =>
     .filter(({ node }) => nodesNamed(suite, 'rejects').some((each) => functionOf(each) === functionOf(node)))
     .map(({ node }) => caveatAt('testExpectsError', node));
 
+/** `answerLockScripts` hands a release script to a double's `del`, also one that its own `eval` has answered so far. */
+export const listBypassedEvalUses = (suite: Suite): Caveat[] =>
+  membersNamed(suite, 'eval').some((member) => siblingOf(member, 'del') ?? siblingOf(member, 'unlink'))
+    ? listStubUses(suite, 'eval').map(({ node }) => caveatAt('testExpectsCall', node))
+    : [];
+
 const answers = (member: Member, use: ChangedUse): boolean =>
   !isBesidePipeline(member, use) && (isAnswering(member, use) || hasOwnEval(member, use));
 

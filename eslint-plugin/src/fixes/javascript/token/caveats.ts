@@ -1,7 +1,13 @@
 /** What a rewritten lock would still get wrong, and what else it would change. */
 import { listValueLayers } from '../../../project/description/premises/values.ts';
 import { findBypass } from '../../../project/description/sites/bypass.ts';
-import { isAcquire, needsToken, pairedSitesOf, type Site } from '../../../project/description/sites/index.ts';
+import {
+  isAcquire,
+  needsToken,
+  pairedSitesOf,
+  usesAt,
+  type Site,
+} from '../../../project/description/sites/index.ts';
 import { keyAt } from '../../../project/description/sites/same-key.ts';
 import { isKeptPerProcess } from '../../../project/description/sites/shared-state.ts';
 import type { JavaScriptUse } from '../../../project/description/uses/index.ts';
@@ -27,11 +33,11 @@ export function assertRaceRemoved({ changesValue, refs, move }: TokenPlan, sites
       decline('sharedState', use.value);
 }
 
-/** @param uses the commands that get the token */
+/** @param uses the commands that get the token. An acquire may get it through a variable, without an edit of its own. */
 export function listCaveats(
   plan: TokenPlan,
   sites: readonly Site[],
-  uses: LockChange['uses'] = [...plan.refs.keys()],
+  uses: LockChange['uses'] = [...new Set([...plan.refs.keys(), ...usesAt(sites.filter(isAcquire))])],
   moved: LockChange['moved'] = [],
 ): Caveat[] {
   const layers =
