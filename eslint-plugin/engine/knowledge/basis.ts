@@ -36,8 +36,8 @@ export const BASES = {
       '业务在持有该键期间执行，加锁失败的请求没有执行业务',
     ),
     lateOwnerStops: run(
-      'After the hold had expired and another request had taken it, the former owner did not start its work',
-      '占位过期并被其他请求获取之后，原持有者没有执行业务',
+      'After the lock had expired and another request had taken it, the former owner did not start its work',
+      '锁过期并被其他请求获取之后，原持有者没有执行业务',
     ),
     followerStops: run(
       "A process that was refused the key did none of the leader's work, also not from a timer",
@@ -52,12 +52,12 @@ export const BASES = {
       '得知加锁失败后，调用方会停止执行',
     ),
     recordDecides: assumption(
-      'a read or a conditional write of the database stops a request whose hold has ended',
-      '占位已经结束的请求会被数据库的读取或条件写入拦下',
+      'a read or a conditional write of the database stops a request whose lock has expired',
+      '锁已经过期的请求会被数据库的读取或条件写入拦下',
     ),
     onlyCancels: assumption(
-      'this request only gives the hold up, so its work does not need the hold',
-      '这个请求只是放弃占位，因此它的业务不需要持有该键',
+      'this request only gives the lock up, so its work does not need it',
+      '这个请求只是放弃这把锁，因此它的业务不需要持有该键',
     ),
     startsInTime: assumption(
       'the job that is handed the key runs before the TTL ends',
@@ -236,7 +236,7 @@ export const BASES = {
   }),
   ...bearingOn(['releases', 'exits'], {
     endedLater: run(
-      "A later request was run as the hold's owner, and its release removed the key",
+      "A later request was run as the lock's owner, and its release removed the key",
       '已以持有者的身份运行之后的请求，它的释放操作删除了该键',
     ),
     resigned: run(
@@ -340,8 +340,8 @@ export const BASES = {
       '同一个持有者不会同时两次持有这把锁',
     ),
     lockLibrary: assumption(
-      'the lock library or helper creates and compares a unique token',
-      '锁库或加锁函数会生成并比较唯一的令牌',
+      "the library or helper creates and compares a unique token, as Lockproof's runtime always does",
+      '锁库或加锁函数会生成并比较唯一的令牌（Lockproof 的运行时总是如此）',
     ),
     notReleased: assumption('the lock is left to expire', '这把锁留待自然过期'),
     releasedInTime: assumption(

@@ -23,12 +23,18 @@ import {
 import { childrenOf, type Node } from '../syntax.ts';
 import { isInHandler, listOutcome, type Handler } from './handlers.ts';
 
+/** The fault under which two runs are compared. */
+export type Situation = 'busy' | 'downAtAcquire' | 'downLater' | 'usual';
+
+/** How the first outside effect that differs has changed. */
+export type EffectChange = 'log' | 'newError' | 'noError' | 'otherError' | 'result' | 'work';
+
 export interface Difference {
   /**
-   * `effects`: other results, calls or errors. `lockState`: other keys or TTLs at some step. `keepsOwnKey`: after a fault, the request
-   * leaves a key with its own value, which it used to release. `refusesOwner`: it no longer gets in where the key has that value.
+   * A situation and a change: other results, calls or errors. `lockState`: other keys or TTLs at some step. `keepsOwnKey`: after a fault,
+   * the request leaves a key with its own value, which it used to release. `refusesOwner`: it no longer gets in where the key has that value.
    */
-  readonly kind: 'effects' | 'keepsOwnKey' | 'lockState' | 'refusesOwner';
+  readonly kind: `${Situation}:${EffectChange}` | 'keepsOwnKey' | 'lockState' | 'refusesOwner';
   /** The first step that differs, in either version of the program. */
   readonly site: Node | null;
 }
@@ -92,7 +98,7 @@ export class PathComparison {
         index >= FIRST_FAULT_AFTER_WORK
           ? isSparedRequest(was, is, alone)
           : this.skipsNeedlessRelease(was, is, fault);
-      if (!isSpared) return { kind: 'effects', site: findOtherEffect(was, is) };
+      if (!isSpared) return findOtherEffect(FAULTS_BEFORE_WORK[index] ?? 'downLater', was, is);
     }
     const ofOwnKey = this.findKeptKey();
     if (ofOwnKey) return ofOwnKey;
@@ -337,7 +343,9 @@ export class PathComparison {
   }
 }
 
-const FIRST_FAULT_AFTER_WORK = 2;
+/** The first entries of `listFaults`. */
+const FAULTS_BEFORE_WORK: readonly Situation[] = ['busy', 'downAtAcquire'];
+const FIRST_FAULT_AFTER_WORK = FAULTS_BEFORE_WORK.length;
 
 const withFault = (trace: Trace, fault: Fault): Trace =>
   fault ? execute(trace.context, { ...trace.plan, ...fault }) : trace;
@@ -435,11 +443,10 @@ function describeTtl(ttl: Ttl | null): string | null {
 }
 
 function compareSteps(before: readonly Step[], after: readonly Step[]): Difference | null {
-  if (!haveSameEffects(before, after))
-    return {
-      kind: holdSame(before.at(-1), after.at(-1)) ? 'effects' : 'lockState',
-      site: findOtherEffect(before, after),
-    };
+  if (!haveSameEffects(before, after)) {
+    const difference = findOtherEffect('usual', before, after);
+    return holdSame(before.at(-1), after.at(-1)) ? difference : { ...difference, kind: 'lockState' };
+  }
   // A release that is not awaited ends sooner without its GET, and may then precede its caller's return.
   const mayDiffer = ({ effect }: Step, index: number): boolean =>
     effect.startsWith('return') && index < before.length - 1;
@@ -447,8 +454,21 @@ function compareSteps(before: readonly Step[], after: readonly Step[]): Differen
   return other ? { kind: 'lockState', site: other.site } : null;
 }
 
-const findOtherEffect = (before: readonly Step[], after: readonly Step[]): Node | null =>
-  (before.find(({ effect }, index) => effect !== after[index]?.effect) ?? after[before.length])?.site ?? null;
+function findOtherEffect(situation: Situation, before: readonly Step[], after: readonly Step[]): Difference {
+  const first = before.findIndex(({ effect }, index) => effect !== after[index]?.effect);
+  const index = first < 0 ? before.length : first;
+  const [was, is] = [before[index], after[index]];
+  return { kind: `${situation}:${nameEffectChange(was, is)}`, site: (was ?? is)?.site ?? null };
+}
+
+function nameEffectChange(...steps: [was: Step | undefined, is: Step | undefined]): EffectChange {
+  const [was, is] = steps.map((step) => step?.effect.split(' ', 1)[0]);
+  if (was === 'log' || is === 'log') return 'log';
+  if (was === 'throw' && is === 'throw') return 'otherError';
+  if (was === 'return' && is === 'return') return 'result';
+  if (was === 'return' && is === 'throw') return 'newError';
+  return was === 'throw' && is === 'return' ? 'noError' : 'work';
+}
 
 /** A TTL that one side does not show, or has not set yet, counts as equal. */
 const holdSame = (before: Step | undefined, after: Step | undefined): boolean =>

@@ -26,6 +26,8 @@ import {
 } from './obligations.ts';
 import { findNewOutput, followPrecaution, type Output } from './output.ts';
 
+export type { EffectChange, Situation } from './compare.ts';
+
 /** What the runs of a fixed program say about the fixed lock. */
 export interface FixJudgement {
   /** A defect that the fix was meant to remove, or has added. */

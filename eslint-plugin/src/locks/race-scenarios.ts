@@ -101,8 +101,8 @@ const SCRIPT_FAILS = harm('throws', 'site', 'runs the script, which fails', '执
 /** The steps of B in the life of a hold or a leadership. The monitor has played them, so they need no further run. */
 const byB = (...args: Parameters<typeof step>): Step => ({ ...step(...args), who: 'B' });
 
-const TAKES_HOLD = step('takes', 'acquire', 'takes the hold', '占位成功');
-const B_TAKES_HOLD = byB('takes', 'acquire', 'takes the hold', '占位成功');
+const TAKES_HOLD = step('takes', 'acquire', 'takes the lock', '拿到锁');
+const B_TAKES_HOLD = byB('takes', 'acquire', 'takes the lock', '拿到锁');
 const BOTH_GET_IT = costs(
   'bothWork',
   'A and B both get what only one of them may have.',
@@ -114,7 +114,7 @@ const SCENARIOS = {
   lostHoldWorks: {
     steps: [
       TAKES_HOLD,
-      step('outlives', null, 'stays away until the hold has expired', '迟迟没有回来，占位已经过期'),
+      step('outlives', null, 'stays away until the lock has expired', '迟迟没有回来，锁已经过期'),
       B_TAKES_HOLD,
       harm('writes', 'site', 'comes back, and does the work all the same', '回来之后，照常执行业务'),
     ],
@@ -125,7 +125,7 @@ const SCENARIOS = {
       TAKES_HOLD,
       RELEASE,
       B_TAKES_HOLD,
-      harm('writes', 'site', 'works without the hold', '已没有占位，却在执行业务'),
+      harm('writes', 'site', 'works without the lock', '已没有锁，却在执行业务'),
     ],
     ...BOTH_GET_IT,
   },

@@ -31,8 +31,8 @@ export default defineRule({
       zh: '失去 {{key}} 之后，第 {{counterpart}} 行的任务不会停止：进程 B 成为主节点，A 仍在继续执行。',
     },
     lostHoldWorks: {
-      en: "Nothing stops the work on line {{counterpart}} once {{key}} has expired: A's hold ends, B takes it, and A still does that work.",
-      zh: '{{key}} 过期之后，没有代码拦下第 {{counterpart}} 行的业务：A 的占位结束，B 占位成功，A 却照常执行。',
+      en: 'Nothing stops the work on line {{counterpart}} once {{key}} has expired: B takes the lock, and A still does that work.',
+      zh: '{{key}} 过期之后，没有代码拦下第 {{counterpart}} 行的业务：B 拿到了锁，A 却照常执行。',
     },
     endlessRenewal: {
       en: 'Nothing stops this timer: it keeps renewing after the lock was released or lost.',

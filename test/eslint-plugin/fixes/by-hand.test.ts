@@ -48,7 +48,7 @@ const CASES: readonly [advice: string, rule: string, code: string][] = [
     locked('await db.stock.update({ where: { id: key }, data: { units: 1 } });'),
   ],
   [
-    'save a random token with the record or the job, and compare it when a later request ends the hold; other code reads the value of the lock (line 9)',
+    'save a random token with the record or the job, and compare it when a later request releases the lock; other code reads the value of the lock (line 9)',
     'no-blind-release',
     `${IOREDIS}
 export async function lock(id: string, userId: string) {

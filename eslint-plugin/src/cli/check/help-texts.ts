@@ -19,8 +19,8 @@ export const help = {
       zh: '配合 --fix 或 --fix-dry-run：包含不安全修复，并列出需要复核的内容',
     },
     locks: {
-      en: 'list every lock with its key, TTL, uses, verdict and obligations',
-      zh: '列出每把锁的键、TTL、使用位置、结论和各项义务',
+      en: 'list every lock with its key, TTL, uses, verdict and the reasons for it',
+      zh: '列出每把锁的键、TTL、使用位置、结论及其依据',
     },
     since: {
       en: 'check only what changed since this branch left the git ref',

@@ -244,13 +244,20 @@ function compareBehaviour(
   if (!difference || changesState) return [];
   const at = spanBeforeFix(difference.site);
   if (difference.kind === 'lockState') throw new Obstacle('lockState', at);
-  return [{ change: difference.kind === 'effects' ? 'behaviour' : difference.kind, at }];
+  return [{ change: difference.kind, at }];
 }
 
 const CHANGES_LOCK_STATE = new Set<Caveat['change']>([
   'addsTtl',
-  'behaviour',
+  'awaitsRelease',
+  'dropsCheckHelper',
   'holdsLonger',
+  'keepsScriptFallback',
+  'logsFailedRelease',
+  'setComesFirst',
+  'setLeavesTry',
+  'skipsLostRelease',
+  'ttlFailsAcquire',
   'newTtl',
   'releasesOnError',
   'renews',

@@ -276,7 +276,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
       ...CLIENT,
       ...DIRECTIVES,
       'Its operands and errors stay the same.': [
-        noted('behaviour', 'holderStopsRenewing'),
+        noted('dropsCheckHelper', 'setComesFirst', 'setLeavesTry', 'ttlFailsAcquire', 'holderStopsRenewing'),
         doubt('ttlMayBeZero', (_, all) => listDoubtfulTtls(all.file, editsOf(all))),
       ],
       'If NX replaces a GET, nothing else writes the key.': [
@@ -341,7 +341,7 @@ const EDIT_KINDS: { readonly [One in Tag as One['kind']]: Row<One> } = {
     edit: 'Change what the program does on purpose',
     premises: {
       'Nothing shows that it is safe.': [
-        (_, { caveats }) => (caveats.length > 0 ? [...caveats] : [{ change: 'behaviour' }]),
+        (_, { caveats }) => (caveats.length > 0 ? [...caveats] : [{ change: 'notCompared' }]),
       ],
     },
   },

@@ -164,8 +164,8 @@ const OF_DEFECTS: Readonly<Record<Defect, Row | 'commands'>> = {
   loggedToken: row('hashToken', 'log a hash of the token', '改为记录令牌的哈希'),
   lostHoldWorks: row(
     'checkHoldFirst',
-    'before this work, renew the hold if its owner matches, and stop if it does not',
-    '执行这项业务之前，先在持有者一致时为占位续期，不一致则停止',
+    'before this work, renew the lock if its owner matches, and stop if it does not',
+    '执行这项业务之前，先在持有者一致时为锁续期，不一致则停止',
     checkHoldFirst,
   ),
   lostRelease: 'commands',

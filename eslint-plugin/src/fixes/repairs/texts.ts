@@ -15,8 +15,8 @@ export const COMMAND_SUMMARIES = {
     zh: '在一个原子操作里比较已存入的令牌并改动键',
   },
   savedToken: {
-    en: 'save a random token with the record or the job, and compare it when a later request ends the hold',
-    zh: '把随机令牌随记录或任务一起保存，后续请求结束占位时再比较它',
+    en: 'save a random token with the record or the job, and compare it when a later request releases the lock',
+    zh: '把随机令牌随记录或任务一起保存，后续请求释放锁时再比较它',
   },
   compareOwnerId: {
     en: "compare the stored owner's id and change the key in one atomic step",
@@ -151,8 +151,8 @@ export const STEPS = {
     zh: '这些代码必须传入令牌。请把令牌随本次操作（这笔支付、这个会话或这个任务）一起保存，或返回给客户端：新生成的令牌永远不会匹配，而按资源查到的令牌可能属于下一个持有者。schema 需要为它增加字段；改动之前的记录没有令牌，它们的占位要等 TTL 到期。',
   },
   passOwnerId: {
-    en: "This code has to pass the id of the one whose hold it ends. A job or an administrator takes that id from the hold's record, and not from Redis.",
-    zh: '这些代码必须传入它所结束的那个占位的持有者 id。定时任务或管理员应从占位的记录中取得该 id，而不是从 Redis 读取。',
+    en: 'This code has to pass the id of the owner whose lock it releases. A job or an administrator takes that id from your own record of it, and not from Redis.',
+    zh: '这些代码必须传入它所释放的那把锁的持有者 id。定时任务或管理员应从你自己的业务记录中取得该 id，而不是从 Redis 读取。',
   },
   dropSlot: {
     en: 'Remove the field or map that has kept the token, and any test of it before the release.',

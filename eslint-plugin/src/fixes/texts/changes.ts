@@ -2,6 +2,7 @@
 import type { Text, Texts } from '../../support/text.ts';
 import { LUA_NOTES } from './lua-notes.ts';
 import { COMMAND_CHANGES } from './commands.ts';
+import { EFFECT_CHANGES } from './effects.ts';
 import { LONE_ACQUIRE_CHANGES } from './lone-acquire.ts';
 import { RENEWAL_CHANGES } from './renewal.ts';
 import { TEST_CHANGES } from './tests.ts';
@@ -10,6 +11,7 @@ import { PREMISE_DOUBTS } from './premises.ts';
 export const CHANGES = {
   ...PREMISE_DOUBTS,
   ...COMMAND_CHANGES,
+  ...EFFECT_CHANGES,
   ...LONE_ACQUIRE_CHANGES,
   ...LUA_NOTES,
   ...RENEWAL_CHANGES,
@@ -26,9 +28,41 @@ export const CHANGES = {
     en: 'The lock now expires, even if the work is still running',
     zh: '锁现在会过期，即使工作还没有结束',
   },
-  behaviour: {
-    en: 'Results, side effects or error handling may differ',
-    zh: '返回值、副作用或错误处理可能改变',
+  awaitsRelease: {
+    en: 'The function now waits for the release, and logs its failure',
+    zh: '函数现在会等待释放完成，并在释放失败时记录日志',
+  },
+  logsFailedRelease: {
+    en: 'A failed release is now logged, and no longer throws',
+    zh: '释放失败时现在只记录日志，不再抛出错误',
+  },
+  skipsLostRelease: {
+    en: 'A request that does not have the lock now skips the release, which used to throw',
+    zh: '未持有锁的请求现在会跳过释放，而原来会抛出异常',
+  },
+  keepsScriptFallback: {
+    en: 'This fallback for a failed script becomes a script too, so it fails on a server that refuses scripts',
+    zh: '这条在脚本失败后执行的后备命令也会变成脚本，因此在禁用脚本的服务器上会失败',
+  },
+  setLeavesTry: {
+    en: 'The SET moves out of its `try`, so the `catch` no longer gets its errors',
+    zh: 'SET 被移到 `try` 之外，`catch` 不再能捕获它的错误',
+  },
+  setComesFirst: {
+    en: 'The SET moves up to the check: a refused request now computes its arguments too, and any code that stood between the two runs under the lock',
+    zh: 'SET 被提前到检查的位置：被拒绝的请求也会计算它的参数，原来位于两者之间的代码会在持锁时执行',
+  },
+  dropsCheckHelper: {
+    en: 'One SET with NX replaces the check and the write, so anything else that their helpers did is skipped',
+    zh: '检查和写入被一条带 NX 的 SET 取代，它们的辅助函数原来做的其他事情会被跳过',
+  },
+  ttlFailsAcquire: {
+    en: 'The TTL is now computed and sent with the acquire, so an error in it fails the acquire',
+    zh: 'TTL 现在随加锁命令一起计算和发送，它出错时加锁也会失败',
+  },
+  notCompared: {
+    en: 'This edit is meant to change what the code does, so it was not checked for other changes',
+    zh: '这处修改本来就要改变代码的行为，因此没有检查它是否还带来其他变化',
   },
   returnsOldValue: {
     en: 'The helper goes on returning its old value, which is no longer the one that it stores',

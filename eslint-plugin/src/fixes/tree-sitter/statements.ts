@@ -67,7 +67,7 @@ export function releaseWhenHeld(call: Syntax, isHeld: string, { writeIf }: Reply
   const statement = discardingStatement(call);
   const edit = statement && replaceStatement(statement, writeIf(isHeld, statement.text));
   // The release also stops throwing when the lease has expired.
-  return edit && { title: 'whenHeld', edits: [edit], caveats: [{ change: 'behaviour' }] };
+  return edit && { title: 'whenHeld', edits: [edit], caveats: [{ change: 'skipsLostRelease' }] };
 }
 
 /** The EXPIRE that follows an acquire, with the edit that removes it. Throws unless its TTL can move into the acquire. */

@@ -93,7 +93,7 @@ function createDefectRow(defect: HelperDefect, locks: readonly LockEntry[]): Row
 /** Most locks are sections, which need no label. */
 const LIFETIMES: Readonly<Record<LockEntry['lifetime'], readonly string[]>> = {
   section: [],
-  hold: [l10n.t('hold')],
+  hold: [l10n.t('released by a later request')],
   leadership: [l10n.t('leadership')],
 };
 

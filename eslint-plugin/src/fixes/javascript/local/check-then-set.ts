@@ -75,10 +75,14 @@ export function mergeCheckIntoSet(
   // An error of a statement that now follows the SET would leave the lock held.
   const mayThrow = [...between, ...call.arguments].some((part) => mayThrowAt(part, read));
   const dropsHelper = acquire.isWrapped || !asksForKey(read);
-  const differs = leavesHandler || mayThrow || dropsHelper || between.some(readsSharedState);
   return {
     title: 'addNx',
-    caveats: [...(differs ? [caveatAt('behaviour', call)] : []), ...acquire.doubts],
+    caveats: [
+      ...(leavesHandler ? [caveatAt('setLeavesTry', call)] : []),
+      ...(mayThrow || between.some(readsSharedState) ? [caveatAt('setComesFirst', call)] : []),
+      ...(dropsHelper ? [caveatAt('dropsCheckHelper', call)] : []),
+      ...acquire.doubts,
+    ],
     edits: names.finish(
       tag('mergeAcquire', [
         ...acquire.edits,

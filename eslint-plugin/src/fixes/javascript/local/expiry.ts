@@ -78,7 +78,7 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   if (!set) return null;
   const mayFail =
     mayThrowAt(ttl, acquire.call) || (isHandledApart(statement, acquire.call) && !isPositiveInteger(ttl));
-  const caveats = [...set.caveats, ...doubtsAt('behaviour', mayFail ? [call] : [])];
+  const caveats = [...set.caveats, ...doubtsAt('ttlFailsAcquire', mayFail ? [call] : [])];
   return {
     title: 'setWithExpiry',
     edits: tag('mergeAcquire', [...set.edits, removeExpire(statement, acquire.call)]),

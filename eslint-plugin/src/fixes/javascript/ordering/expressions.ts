@@ -34,7 +34,7 @@ export function awaitRelease(request: FixRequest): Candidate {
   return {
     title: 'awaitRelease',
     edits: tag('other', [prepend(node, 'await '), append(node, '.catch(console.warn)')]),
-    caveats: [{ change: 'behaviour' }],
+    caveats: [{ change: 'awaitsRelease' }],
   };
 }
 
@@ -51,7 +51,7 @@ export function catchRejection({ node, finding }: FixRequest): Candidate {
   return {
     title: 'awaitRelease',
     edits: tag('other', [append(node, `.catch(${handler})`)]),
-    caveats: [{ change: 'behaviour' }],
+    caveats: [{ change: 'logsFailedRelease' }],
   };
 }
 

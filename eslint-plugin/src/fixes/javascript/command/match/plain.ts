@@ -223,5 +223,5 @@ function findScriptFallback(call: Node, all: readonly Site[]): Caveat[] {
   if (region?.type !== 'TryStatement') return [];
   const sent = nodesIn(region.block).filter((node) => isInvocation(node) && !isLogCall(node));
   const isScript = (node: Node): boolean => all.some(({ use }) => use.isAtomic && contains(use.call, node));
-  return sent.length > 0 && sent.every(isScript) ? [caveatAt('behaviour', call)] : [];
+  return sent.length > 0 && sent.every(isScript) ? [caveatAt('keepsScriptFallback', call)] : [];
 }
