@@ -1,8 +1,9 @@
 /** Fixes that depend on other files, or change them. */
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CodeActionResolveRequest, ExecuteCommandRequest, type CodeAction } from 'vscode-languageserver/node';
+import type { Project } from '../../support/project.ts';
 import { until } from '../../support/until.ts';
 import type { OpenDocument } from '../support/open-document.ts';
 import { createShop } from '../support/project.ts';
@@ -16,19 +17,26 @@ const actionsAtRelease = (document: OpenDocument) => document.codeActions(docume
 const asksForPreview = (action?: CodeAction): boolean =>
   Object.values(action?.edit?.changeAnnotations ?? {}).some(({ needsConfirmation }) => needsConfirmation);
 
-it('changes both helpers and every caller: the project compiles, its tests pass, and the lock survives the race', async () => {
-  const shop = createWorkspace(server, {}, createShop());
+async function fixShop(folder: Project): Promise<string[]> {
+  const shop = createWorkspace(server, {}, folder);
   shop.write('package.json', shop.read('package.json').replace('"ioredis"', '"lockproof": "*", "ioredis"'));
   const [fix] = await actionsAtRelease(await shop.open('src/locks.ts'));
   expect(asksForPreview(fix)).toBe(true);
-  expect(shop.apply(fix?.edit)).toEqual([
-    'src/locks.ts',
-    'src/orders.ts',
-    'src/refunds.ts',
-    'src/shipping.ts',
-    'test/locks.race.test.ts',
-    'test/locks.test.ts',
-  ]);
+  return shop.apply(fix?.edit);
+}
+
+const SHOP_SOURCES = ['src/locks.ts', 'src/orders.ts', 'src/refunds.ts', 'src/shipping.ts'];
+
+it('changes both helpers and every caller: the project compiles, its tests pass, and the lock survives the race', async () => {
+  const shop = createShop();
+  rmSync(join(shop.folder, 'test/locks.test.ts'));
+  expect(await fixShop(shop)).toEqual([...SHOP_SOURCES, 'test/locks.race.test.ts']);
+  await tryShop(shop);
+});
+
+it('leaves a test that calls the helpers as it is, and that test passes', async () => {
+  const shop = createShop();
+  expect(await fixShop(shop)).toEqual(SHOP_SOURCES);
   await tryShop(shop);
 });
 
