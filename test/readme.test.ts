@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { newConfig } from '../eslint-plugin/src/cli/init/flat.ts';
 import { wrapped } from '../eslint-plugin/src/cli/shared/terminal.ts';
 import { applyDiff } from './eslint-plugin/rules/pages/diff.ts';
-import { LINTER, project } from './support/hosts/command-line.ts';
+import { check, LINTER, project } from './support/hosts/command-line.ts';
 import { readMarkdown } from './support/markdown.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -116,7 +116,7 @@ describe.each(READMES)('%s', (readme) => {
       'locks.js': bugs,
     });
 
-  test('opens with three bugs, and with what ESLint prints for them', async () => {
+  test('shows three bugs, and what ESLint prints for them', async () => {
     const results = runEslint(newProject(readme.includes('.zh-CN') ? 'zh-CN' : 'en'));
     const messages = results.flatMap((result) => result.messages);
     expect(messages.map(({ ruleId, severity }) => [ruleId, severity])).toEqual(
@@ -134,6 +134,18 @@ describe.each(READMES)('%s', (readme) => {
     const cwd = newProject('en');
     expect(lintProject(cwd, '--fix')).toEqual({});
     expect(readFileSync(join(cwd, 'locks.js'), 'utf8')).toBe(applyDiff(bugs, fenced('diff')));
+  });
+
+  test('the whole lock gets the lease that its diff shows, from check and from ESLint', async () => {
+    const diff = fenced('diff whole');
+    const wrong = diff.replaceAll(/^\+.*\n/gm, '').replaceAll(/^[ -]/gm, '');
+    const files = { 'eslint.config.mjs': configIn(readme), 'order.js': wrong };
+    const ofCheck = project([...LINTER, 'lockproof'], files);
+    const ofEslint = project([...LINTER, 'lockproof'], files);
+    expect(await check(ofCheck, '--fix')).toMatchObject({ code: 0 });
+    expect(lintProject(ofEslint, '--fix')).toEqual({});
+    for (const cwd of [ofCheck, ofEslint])
+      expect(readFileSync(join(cwd, 'order.js'), 'utf8')).toBe(applyDiff(wrong, diff));
   });
 
   test('the two commands are the ones of package.json', () => {

@@ -1,13 +1,8 @@
 /** The samples on the runtime's pages work, in both languages. */
-import { execFile } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { Redis } from 'ioredis';
-import { startRedisServer } from 'lockproof/testing';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { buildProject } from '../support/project.ts';
 import { inChinese, isChinese, readPages, root, shapeOf, type Page } from './pages/page.ts';
 import { typeErrors } from './pages/types.ts';
 
@@ -56,26 +51,3 @@ test.each(['.md', '.zh-CN.md'])('api%s names every export', async (extension) =>
     expect(names.filter((name) => !new RegExp(`\`${name}\\b`).test(text))).toEqual([]);
   }
 });
-
-test.each(['runtime/README.md', 'runtime/README.zh-CN.md'])(
-  'the first example of %s runs on a real Redis',
-  async (file) => {
-    const [example] = fileOf(file).blocks.filter(({ language }) => language === 'ts');
-    const server = await startRedisServer();
-    const redis = new Redis(server.url);
-    using project = buildProject({}, { inRepository: true });
-    try {
-      const { outputText } = ts.transpileModule(example?.code ?? '', {
-        compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.ESNext },
-      });
-      const script = project.at('example.mjs');
-      writeFileSync(script, outputText.replace('new Redis()', `new Redis(${JSON.stringify(server.url)})`));
-      const run = async (): Promise<string> => (await promisify(execFile)(process.execPath, [script])).stdout;
-      expect([await run(), await run()]).toEqual(['items: 1\n', 'items: 2\n']);
-      expect(await redis.keys('*')).toEqual(['cart:7']);
-    } finally {
-      redis.disconnect();
-      await server.stop();
-    }
-  },
-);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readMarkdown } from '../../support/markdown.ts';
 import { root } from '../../support/project.ts';
-import { foundInGo, lintGo, lintGoWithContexts } from './lint.ts';
+import { foundInGo, lintGo, lintGoWithContexts, readWrongLock } from './lint.ts';
 
 const COMPARES =
   'if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) end return 0';
@@ -578,8 +578,8 @@ describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => 
   const shown = (purpose: string): string =>
     (fences.find(({ info }) => info === `go ${purpose}`)?.code ?? '').replace('package order\n', '');
 
-  test('what it calls wrong is reported, and what it calls right is not', () => {
-    expect(foundInGo(shown('wrong'))).toEqual([
+  test('the wrong lock is reported, and what the page calls right is not', () => {
+    expect(foundInGo(readWrongLock('go').replace('package order\n', ''))).toEqual([
       'rdb.SetNX: require-unique-token',
       'rdb.Del: no-get-then-del',
     ]);

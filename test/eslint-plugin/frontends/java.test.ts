@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readMarkdown } from '../../support/markdown.ts';
 import { root } from '../../support/project.ts';
-import { foundInJava, lintJava } from './lint.ts';
+import { foundInJava, lintJava, readWrongLock } from './lint.ts';
 
 const COMPARES =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
@@ -268,8 +268,8 @@ describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => 
   const shown = (purpose: string): string =>
     fences.find(({ info }) => info === `java ${purpose}`)?.code ?? '';
 
-  test('what it calls wrong is reported, and what it calls right is not', () => {
-    expect(foundInJava(shown('wrong'))).toEqual([
+  test('the wrong lock is reported, and what the page calls right is not', () => {
+    expect(foundInJava(readWrongLock('java'))).toEqual([
       'redis.setIfAbsent: require-unique-token',
       'redis.delete: no-get-then-del',
     ]);

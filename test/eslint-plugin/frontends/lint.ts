@@ -1,10 +1,12 @@
 /** Lints a text as `order.go` of the package `order`, as `com/shop/order/OrderService.java`, or as `shop/orders.py`. */
-import { extname } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
 import type { Linter } from 'eslint';
 import go from 'eslint-plugin-lockproof/go';
 import java from 'eslint-plugin-lockproof/java';
 import python from 'eslint-plugin-lockproof/python';
 import { lintInProject, plugin } from '../../support/hosts/eslint.ts';
+import { readMarkdown } from '../../support/markdown.ts';
 
 export interface Options {
   preset?: 'recommended' | 'strict';
@@ -75,3 +77,10 @@ export const lintPython = (text: string, options: Options = {}): Linter.LintMess
 
 export const foundInPython = (text: string, options?: Options): string[] =>
   shown(text, lintPython(text, options));
+
+/** The lock with a fixed value and a release in two steps, of which the guide shows the right form. */
+export function readWrongLock(language: string): string {
+  const path = join(import.meta.dirname, '../fixtures/wrong-locks.txt');
+  const { fences } = readMarkdown(path, readFileSync(path, 'utf8'));
+  return fences.find((fence) => fence.language === language)?.code ?? '';
+}

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readMarkdown } from '../../support/markdown.ts';
 import { root } from '../../support/project.ts';
-import { foundInPython, lintPython } from './lint.ts';
+import { foundInPython, lintPython, readWrongLock } from './lint.ts';
 
 const COMPARES =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
@@ -455,8 +455,8 @@ describe.each(['docs/languages.md', 'docs/languages.zh-CN.md'])('%s', (page) => 
   const shown = (purpose: string): string =>
     fences.find(({ info }) => info === `python ${purpose}`)?.code ?? '';
 
-  test('what it calls wrong is reported, and what it calls right is not', () => {
-    expect(foundInPython(shown('wrong'))).toEqual([
+  test('the wrong lock is reported, and what the page calls right is not', () => {
+    expect(foundInPython(readWrongLock('python'))).toEqual([
       'r.set: require-unique-token',
       'r.delete: no-get-then-del',
     ]);

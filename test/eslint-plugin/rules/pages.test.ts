@@ -12,8 +12,7 @@ const CHINESE_HEADINGS: Readonly<Record<string, string>> = {
   '## Right': '## 正确写法',
   '## Fix': '## 修复',
   '## Options': '## 选项',
-  '## What is not reported': '## 不报告的情况',
-  '## When not to use it': '## 何时不用',
+  '## Exceptions': '## 例外',
 };
 
 const messageIdsOf = (rule: string): string[] => Object.keys(ruleNamed(rule).meta?.messages ?? {});
@@ -46,8 +45,7 @@ describe.each(RULES)('%s', (rule) => {
       '## Right',
       ...(meta?.hasSuggestions ? ['## Fix'] : []),
       ...(options.length > 0 ? ['## Options'] : []),
-      '## What is not reported',
-      '## When not to use it',
+      '## Exceptions',
     ]);
   });
 

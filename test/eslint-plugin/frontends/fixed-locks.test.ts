@@ -1,17 +1,11 @@
-/** The wrong code of each language's guide, after the fixes and suggestions that ESLint offers. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** The same wrong lock in each language, after the fixes and suggestions that ESLint offers. */
 import type { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { readMarkdown } from '../../support/markdown.ts';
-import { root } from '../../support/project.ts';
-import { lintGo, lintJava, lintPython } from './lint.ts';
+import { lintGo, lintJava, lintPython, readWrongLock } from './lint.ts';
 
 /** @param head what the linter adds above the text */
-function fixGuide(language: string, lint: (text: string) => Linter.LintMessage[], head = ''): string {
-  const path = 'docs/languages.md';
-  const { fences } = readMarkdown(path, readFileSync(join(root, path), 'utf8'));
-  let text = fences.find(({ info }) => info === `${language} wrong`)?.code.replace(head, '') ?? '';
+function fixWrongLock(language: string, lint: (text: string) => Linter.LintMessage[], head = ''): string {
+  let text = readWrongLock(language).replace(head, '');
   for (let found = lint(text); found.length > 0; found = lint(text)) {
     const fix = found.map((message) => message.fix ?? message.suggestions?.[0]?.fix).find(Boolean);
     if (!fix) throw new Error(`No fix: ${found.map(({ message }) => message).join('\n')}`);
@@ -22,7 +16,7 @@ function fixGuide(language: string, lint: (text: string) => Linter.LintMessage[]
 }
 
 test('Go, without google/uuid', () => {
-  expect(fixGuide('go', lintGo, 'package order\n')).toMatchInlineSnapshot(`
+  expect(fixWrongLock('go', lintGo, 'package order\n')).toMatchInlineSnapshot(`
     "
     import (
     	"context"
@@ -76,7 +70,7 @@ test('Go, without google/uuid', () => {
 });
 
 test('Java', () => {
-  expect(fixGuide('java', lintJava)).toMatchInlineSnapshot(`
+  expect(fixWrongLock('java', lintJava)).toMatchInlineSnapshot(`
     "package com.shop.order;
 
     import java.util.Collections;
@@ -124,7 +118,7 @@ test('Java', () => {
 });
 
 test('Python', () => {
-  expect(fixGuide('python', lintPython)).toMatchInlineSnapshot(`
+  expect(fixWrongLock('python', lintPython)).toMatchInlineSnapshot(`
     "import logging
     import uuid
 
