@@ -1,4 +1,5 @@
 /** `lockproof check --fix` on a lock that one function takes and another gives back, for callers in other files. */
+import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createShop } from '../../extension/support/project.ts';
 import { splitLocks } from '../../extension/support/shop.ts';
@@ -17,10 +18,21 @@ const fix = (...args: string[]) => lockproof(['check', '--fix', ...args], { cwd:
 
 /** The editor's tests prove that the shop then compiles, and passes its own tests. */
 it('repairs both functions and every caller, and nothing is left to report', async () => {
+  rmSync(shop.at('test/locks.test.ts'));
   const { code, stdout } = await fix();
-  expect(stdout).toContain('Fixed 5 files: ');
-  expect(shop.read('test/locks.test.ts')).toContain("unlockOrder('10086', token)");
+  expect(stdout).toContain('Fixed 4 files: ');
   expect(shop.read('src/locks.ts')).toMatch(/function lockOrder\(\w+: string, token: string\)/);
+  expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);
+  expect(code).toBe(0);
+});
+
+it('makes the token optional for a test that calls the functions, and leaves that test as it is', async () => {
+  const before = shop.read('test/locks.test.ts');
+  const { code, stdout } = await fix();
+  expect(stdout).toContain('Fixed 4 files: ');
+  expect(stdout).toContain('the helper keeps its old command for it (locks.test.ts:10)');
+  expect(shop.read('test/locks.test.ts')).toBe(before);
+  expect(shop.read('src/locks.ts')).toContain('unlockOrder(orderId: string, token?: string)');
   expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);
   expect(code).toBe(0);
 });

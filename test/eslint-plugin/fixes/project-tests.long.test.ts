@@ -33,26 +33,33 @@ const withoutRelease = (files: Files): Files =>
     ]),
   );
 
-test('a test passes after a safe fix, and after a fix that says it has updated the test', async () => {
-  const [passing, failing] = [new Map<string, Files>(), new Map<string, Files>()];
-  for (const { name, files, options } of cases) {
-    const safe = await fixProject(files, { ...options, apply: 'safe' });
-    const isOffered = safe.left.some(({ fix }) => fix.kind === 'unsafe');
-    const unsafe = isOffered ? await fixProject(files, { ...options, apply: 'unsafe' }) : null;
-    const updated = unsafe && claimsUpdate(unsafe) ? unsafe.files : null;
-    for (const path of Object.keys(files).filter(isTestFile))
-      expect(safe.files[path], `A safe fix leaves the test of ${name} unchanged`).toBe(files[path]);
-    if (safe.applied.length > 0 || updated) passing.set(`${name}-before`, { ...safe.files, ...files });
-    if (safe.applied.length > 0) passing.set(`${name}-safe`, safe.files);
-    if (updated) passing.set(`${name}-updated`, updated);
-    // An update must not make a test pass whatever the code does.
-    if (updated && name.startsWith('tests-updates-'))
-      failing.set(`${name}-without-release`, withoutRelease(updated));
-  }
-  const outcomes = runTests(new Map([...passing, ...failing]), server.url);
-  const unexpected = [
-    ...[...passing.keys()].filter((name) => outcomes.get(name) !== 'passed'),
-    ...[...failing.keys()].filter((name) => (outcomes.get(name) ?? 'passed') === 'passed'),
-  ];
-  expect(unexpected.map((name) => `${name}: ${outcomes.get(name) ?? 'not run'}`)).toEqual([]);
-});
+/** One test fixes all cases, so that each runner starts once. The limit only stops a test that hangs. */
+const TIME_LIMIT_MS = 1_800_000;
+
+test(
+  'a test passes after a safe fix, and after a fix that says it has updated the test',
+  async () => {
+    const [passing, failing] = [new Map<string, Files>(), new Map<string, Files>()];
+    for (const { name, files, options } of cases) {
+      const safe = await fixProject(files, { ...options, apply: 'safe' });
+      const isOffered = safe.left.some(({ fix }) => fix.kind === 'unsafe');
+      const unsafe = isOffered ? await fixProject(files, { ...options, apply: 'unsafe' }) : null;
+      const updated = unsafe && claimsUpdate(unsafe) ? unsafe.files : null;
+      for (const path of Object.keys(files).filter(isTestFile))
+        expect(safe.files[path], `A safe fix leaves the test of ${name} unchanged`).toBe(files[path]);
+      if (safe.applied.length > 0 || updated) passing.set(`${name}-before`, { ...safe.files, ...files });
+      if (safe.applied.length > 0) passing.set(`${name}-safe`, safe.files);
+      if (updated) passing.set(`${name}-updated`, updated);
+      // An update must not make a test pass whatever the code does.
+      if (updated && name.startsWith('tests-updates-'))
+        failing.set(`${name}-without-release`, withoutRelease(updated));
+    }
+    const outcomes = runTests(new Map([...passing, ...failing]), server.url);
+    const unexpected = [
+      ...[...passing.keys()].filter((name) => outcomes.get(name) !== 'passed'),
+      ...[...failing.keys()].filter((name) => (outcomes.get(name) ?? 'passed') === 'passed'),
+    ];
+    expect(unexpected.map((name) => `${name}: ${outcomes.get(name) ?? 'not run'}`)).toEqual([]);
+  },
+  TIME_LIMIT_MS,
+);
