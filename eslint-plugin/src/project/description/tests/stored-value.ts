@@ -6,66 +6,26 @@
  *     expect(set).toHaveBeenCalledWith('job:lock:1', RUNNING, 'NX')
  */
 import { compareKeys } from 'lockproof-engine';
-import { isDistinctive, wordsOf } from 'lockproof-engine/key-patterns';
+import { wordsOf } from 'lockproof-engine/key-patterns';
 import { isOfType } from 'lockproof-engine/syntax';
-import { nodesIn, spanOf, textOf, type SourceFile, type Sources } from '../../../semantic/sources.ts';
+import { nodesIn, spanOf, textOf, type Sources } from '../../../semantic/sources.ts';
 import { constantTextOf, evaluateKey } from '../../../semantic/strings/evaluate.ts';
 import { calleeName, isCallOf } from '../../../semantic/syntax/ast.ts';
 import { statementOf } from '../../../semantic/syntax/statements.ts';
 import type { CallExpression, Node, Span } from '../../../support/types.ts';
 import { isScript } from '../../../workspace/languages.ts';
-import { stored } from '../../../workspace/stored.ts';
-import { pointAt } from '../../key-search/mentions.ts';
+import { defineValueSearch, findSpeltExpectation } from '../../key-search/value-tests.ts';
 import { ARGUMENT_MATCHERS, callsIn, isSkipped, readsArguments } from './frameworks.ts';
 
-export const findTestsOfValue = ({ project, path }: SourceFile, pattern: string, value: string): Span[] =>
-  listExpectingTests(project, path, pattern, value).flatMap((test) =>
-    findExpectation(project, test, pattern, value),
-  );
-
-/** All locks of a project ask for `NX`. */
-const listTestsWith = stored('tests with', (project: Sources, word: string) =>
-  project.filesContaining(word).filter(project.isTest),
-);
-
-/** A value such as `1` occurs in most files, so a fix depends only on the answer. */
-const listExpectingTests = stored(
-  'tests of value',
-  (project: Sources, own: string, pattern: string, value: string): string[] => {
-    const name = RegExp.escape(/([\w.-]+)\.\w+$/.exec(own)?.[1] ?? own);
-    const namesModule = new RegExp(`/${name}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${name}\\b`);
-    const parts = pattern.split('*').filter(isDistinctive);
-    const textOfFile = (path: string): string => project.textOf(path) ?? '';
-    const isRelated = (test: string): boolean =>
-      namesModule.test(textOfFile(test)) ||
-      [test, ...project.importsOf(test)].some((one) => parts.some((part) => textOfFile(one).includes(part)));
-    return [...new Set([value, 'NX', 'nx'].flatMap((word) => listTestsWith(project, word)))].filter(
-      (test) =>
-        /\.get\(|call/i.test(textOfFile(test)) &&
-        isRelated(test) &&
-        findExpectation(project, test, pattern, value).length > 0,
-    );
-  },
-);
+export const findTestsOfValue = defineValueSearch('tests of value', findExpectation);
 
 function findExpectation(project: Sources, test: string, pattern: string, value: string): Span[] {
   const program = isScript(test) ? project.parse(test)?.sourceCode.ast : null;
-  if (!program) return pointAt(test, project.textOf(test)?.search(spellExpectation(value)) ?? -1);
+  if (!program) return findSpeltExpectation(project, test, pattern, value);
   const found = callsIn(program).find(
     (call) => (expectsReply(call, pattern, value) || expectsSet(call, pattern, value)) && !isSkipped(call),
   );
   return found ? [spanOf(found)] : [];
-}
-
-/** Tests in Go, Java and Python are not parsed. */
-function spellExpectation(value: string): RegExp {
-  const quoted = `['"\`]${RegExp.escape(value)}['"\`]`;
-  const spellings = [
-    `set\\w*\\.assert_\\w*call\\w*\\([^;]{0,200}?${quoted}`,
-    `\\.get\\([^;\\n]*(?:\\.to\\w+\\(|\\.equal\\(|, *|==+ *b?)${quoted}`,
-    `assertEquals\\(${quoted},[^;]*\\.get\\(`,
-  ];
-  return new RegExp(spellings.join('|'), 'i');
 }
 
 /** True for a GET of the key in a statement that also has the value. */
