@@ -98,9 +98,24 @@ fs.renameSync = (from, to) => {
 syncBuiltinESMExports();`);
   const run = await lockproof(['check', '--fix', '--baseline', 'known.json'], { cwd, env });
   expect(run.code).toBe(CODES[signal]);
+  expect(run.stderr).toBe('lockproof: stopped after these files were written: a.js, b.js, known.json\n');
   for (const name of Object.keys(FILES)) expect(read(cwd, name)).not.toContain('redis.del(key)');
   expect(JSON.parse(read(cwd, 'known.json'))).toMatchObject({ findings: [] });
   expect(readdirSync(cwd)).toEqual(names);
+});
+
+test('a signal between the write and the summary does not hide the fixed files', async () => {
+  const cwd = project(LINTER, FILES);
+  const env = preload(`
+const { write } = process.stdout;
+process.stdout.write = (...args) => {
+  process.stdout.write = write;
+  process.kill(process.pid, 'SIGINT');
+  return process.stdout.write(...args);
+};`);
+  const run = await lockproof(['check', '--fix'], { cwd, env });
+  expect(run.code).toBe(130);
+  expect(run.stdout).toMatch(/Fixed .*a\.js, b\.js/);
 });
 
 test('prove ends in a function of the project that never returns', async () => {

@@ -10,6 +10,7 @@ import { FLAGS, isJsonFormat, readOptions } from './options.ts';
 import { printRun } from './output.ts';
 import { exitCodeOf } from './result.ts';
 import { runCheck, type CheckContext } from './run.ts';
+import { sayWritten } from './stopped.ts';
 import { shrinkLargeHeap, tuneV8, watchHeap } from './v8.ts';
 
 export const command = defineCommand(FLAGS, async (given) => {
@@ -25,7 +26,14 @@ export const command = defineCommand(FLAGS, async (given) => {
   tuneV8();
   const stopWatching = watchHeap();
   const run = await runCheck(context).finally(stopWatching);
-  await printRun(run);
+  if (run.written.length === 0) await printRun(run);
+  else
+    await run.withSignalsDeferred(
+      () => printRun(run),
+      () => {
+        sayWritten(run.written, run);
+      },
+    );
   for (const path of run.result.unmatched) terminal.aside(`lockproof: ${run.texts.check.noMatch(path)}`);
   shrinkLargeHeap();
   run.analyzer.project.cache.save();

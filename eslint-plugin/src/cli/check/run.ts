@@ -29,6 +29,7 @@ import { findDependents, findOutsideFindings, suppressHidden } from './related.t
 import { findingId, listCalls, type CheckResult, type FileOutcome, type ReportedFinding } from './result.ts';
 import { byPath, selectFiles, type Selection } from './select.ts';
 import { planShownFixes } from './shown-fixes.ts';
+import { sayWritten } from './stopped.ts';
 import { planUpdate } from './update-baseline.ts';
 import { HEAP_LIMIT_MB } from './v8.ts';
 
@@ -47,6 +48,8 @@ export interface Run extends RunContext {
   readonly result: CheckResult;
   /** The result with the findings that a baseline accepts, which `--fix` repairs too. */
   readonly beforeBaseline: CheckResult;
+  /** The files that the run has changed. */
+  readonly written: readonly string[];
 }
 
 export async function runCheck(check: CheckContext): Promise<Run> {
@@ -104,7 +107,11 @@ async function runStages(check: CheckContext): Promise<Run> {
       ? await planPruning(compared, beforeFix, context)
       : (recording ?? { summary: shown.baseline, writes: [] });
   const fixed = plan && fix === 'write' ? [...plan.sources, ...plan.manifests] : [];
-  await writeFiles([...fixed, ...update.writes], context);
+  const writes = [...fixed, ...update.writes];
+  const written = writes.map(({ path }) => path);
+  await writeFiles(writes, context, () => {
+    sayWritten(written, context);
+  });
   const failsOnUndecided =
     options.isDefaultFailOn && analyzer.project.isRuleChosen('no-undecided-lock', process.cwd());
   return {
@@ -112,6 +119,7 @@ async function runStages(check: CheckContext): Promise<Run> {
     options: failsOnUndecided ? { ...options, failOn: 'undecided' } : options,
     result: { ...shown, baseline: update.summary },
     beforeBaseline: result,
+    written,
   };
 }
 

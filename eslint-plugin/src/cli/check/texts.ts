@@ -338,6 +338,10 @@ export const catalog = {
     en: (command: string) => `Work that can outlast the TTL still needs renewal; see ${command}`,
     zh: (command) => `可能超过 TTL 的任务仍然需要续期；见 ${command}`,
   }),
+  stoppedAfterWriting: message({
+    en: (files: readonly string[]) => `stopped after these files were written: ${files.join(', ')}`,
+    zh: (files) => `已停止，停止前已写入以下文件：${files.join('、')}`,
+  }),
   noFixesPlanned: message({
     en: (command: string) =>
       `To save time, no fix was planned. Before you repair by hand, see which entries have one: ${command}`,
@@ -347,6 +351,11 @@ export const catalog = {
     en: (count: number, command: string) =>
       `To save time, no fix was planned for the last ${count === 1 ? 'entry' : `${count} entries`}. To see all fixes, run: ${command}`,
     zh: (count, command) => `为节省时间，最后 ${count} 项尚未生成修复。要查看全部修复，请运行：${command}`,
+  }),
+  fewerPreviews: message({
+    en: (command: string) =>
+      `To save time, a fix is shown without its changes. To see all fixes, run: ${command}`,
+    zh: (command) => `为节省时间，部分修复没有显示改动。要查看全部修复，请运行：${command}`,
   }),
   fixable: message({
     en: (command: string) => `To apply the safe fixes, run: ${command}`,

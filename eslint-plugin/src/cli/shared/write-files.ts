@@ -3,17 +3,26 @@ import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { Problem, type Call } from './command.ts';
 import { readOrNull, relativePath } from './paths.ts';
 import { FileChangedError, replaceFiles, WriteError, type FileWrite } from './replace-files.ts';
+import { pollEvents } from './signals.ts';
 
 type Writer = Pick<Call, 'texts' | 'withSignalsDeferred'>;
 
-/** @throws Problem; no file has changed then */
-export async function writeFiles(files: readonly FileWrite[], writer: Writer): Promise<void> {
+/**
+ * @param onStop is called if a signal that came during the write ends the process, after all files have been written
+ * @throws Problem; no file has changed then
+ */
+export async function writeFiles(
+  files: readonly FileWrite[],
+  writer: Writer,
+  onStop?: () => void,
+): Promise<void> {
   if (files.length === 0) return;
   const { texts } = writer;
   try {
-    await writer.withSignalsDeferred(() => {
+    await writer.withSignalsDeferred(async () => {
       replaceFiles(files);
-    });
+      await pollEvents();
+    }, onStop);
   } catch (error) {
     if (error instanceof FileChangedError)
       throw new Problem(texts.changedMeanwhile(relativePath(error.message)));
