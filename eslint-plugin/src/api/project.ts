@@ -280,6 +280,11 @@ export class Project {
     return this.session.workspace.list(path).sources.length;
   }
 
+  /** The number of files that may use one of the paths, directly or not. No file is analysed for it. */
+  countImporters(paths: readonly string[]): Promise<number> {
+    return this.session.runBeside(() => describeChange(this.session.workspace, paths).candidates.length);
+  }
+
   /** False if a file's package allows or pins a version of Node.js that is too old for the runtime. */
   supportsRuntime(path: string, options: RequestOptions = {}): Promise<boolean> {
     return this.session.run(path, options, () => {

@@ -173,7 +173,7 @@ export async function lift${index}(id, crane) {
   );
   const cwd = project([], { 'locks.js': helper, ...Object.fromEntries(callers) });
   const env = { NODE_OPTIONS: '--max-old-space-size=96' };
-  const { code, stderr } = await lockproof(['check', '--no-cache', '--threads', '1'], { cwd, env });
+  const { code, stderr } = await lockproof(['check', '--fix-dry-run', '--no-cache'], { cwd, env });
   expect(stderr).toContain("the analysis needs more than Node's heap of 96 MB");
   expect(code).toBe(2);
 });

@@ -13,8 +13,8 @@ const mayJoin = (a: ReportedFinding, b: ReportedFinding): boolean =>
 
 /** Two defects of one lock, such as a separate EXPIRE and a blind DEL, may end in the same rewrite. */
 async function joinByFix(defects: readonly Defect<ReportedFinding>[], { analyzer }: Run): Promise<Entry[]> {
-  const resultOf = async ({ findings }: Defect<ReportedFinding>): Promise<string | undefined> => {
-    const fix = findings[0].fix && (await analyzer.previews.of(findings));
+  const resultOf = async (defect: Defect<ReportedFinding>): Promise<string | undefined> => {
+    const fix = defect.findings[0].fix && (await analyzer.previews.of(defect));
     return fix?.files.map(({ path, after }) => path + after).join();
   };
   const entries: Entry[] = [];

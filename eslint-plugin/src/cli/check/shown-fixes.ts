@@ -1,37 +1,34 @@
 /** Planning a fix costs more than finding its defect, so only the fixes that the output shows are planned. */
 import { groupDefects } from '../../api/index.ts';
+import { PreviewBudget } from './preview-budget.ts';
 import { removesAll } from './previews.ts';
-import { countChecked, type CheckResult, type ReportedFinding } from './result.ts';
+import type { CheckResult, ReportedFinding } from './result.ts';
 import type { RunContext } from './run.ts';
-
-/** In a project of up to this many files, a plan is cheap, so a plain check makes them all. */
-const MAX_FILES_WITH_ALL_PLANS = 100;
-/** In a larger one it plans this many fixes, since a reader starts with the first entries. */
-const MAX_PLANNED_ENTRIES = 3;
-/** A plan searches the project for callers, readers and tests. In more files than this, three plans add up to half of the check's time. */
-const MAX_FILES_WITH_PLANS = 1_000;
 
 /** Completes the findings that a baseline has left. Where the output shows one fix per defect, its findings share that. */
 export async function planShownFixes(result: CheckResult, context: RunContext): Promise<CheckResult> {
   const { findings, locks } = result;
-  const { showsFixPer } = context.analyzer.setup;
-  const files = countChecked(result);
-  const plansAll = showsFixPer === 'defect' || (files <= MAX_FILES_WITH_ALL_PLANS && !result.isNarrowed);
-  const plannedEntries = files > MAX_FILES_WITH_PLANS ? 0 : MAX_PLANNED_ENTRIES;
-  const groups =
-    showsFixPer === 'finding'
-      ? findings.map((finding) => [finding] as const)
-      : groupDefects(findings, locks)
-          .slice(0, plansAll ? Infinity : plannedEntries)
-          .map((defect) => defect.findings);
+  const { project, previews, setup } = context.analyzer;
+  if (setup.showsFixPer === 'finding') return { ...result, findings: await planEach(result, context) };
+  const defects = groupDefects(findings, locks);
+  if (setup.showsFixPer === 'firstDefects' && defects.length > 0)
+    previews.budget = new PreviewBudget(project, result);
+  const groups = ((await previews.budget?.selectPlanned(defects)) ?? defects).map(
+    (defect) => defect.findings,
+  );
   return { ...result, findings: await planGroups(groups, result, context) };
 }
 
 /** Plans the fix of every finding, whatever the output shows. */
 export async function countSafeFixes(result: CheckResult, context: RunContext): Promise<number> {
-  const groups = result.findings.map((finding) => [finding] as const);
-  const planned = await planGroups(groups, result, context);
+  context.analyzer.previews.budget = null;
+  const planned = await planEach(result, context);
   return planned.filter(({ fix }) => fix?.kind === 'safe').length;
+}
+
+function planEach(result: CheckResult, context: RunContext): Promise<ReportedFinding[]> {
+  const groups = result.findings.map((finding) => [finding] as const);
+  return planGroups(groups, result, context);
 }
 
 /** Returns all findings. Those of a group get the fix of its first one. */
@@ -66,7 +63,7 @@ async function shareFixes(
     for (const defect of defects.filter((each) => each.findings[0].fix?.kind === kind)) {
       const [first] = defect.findings;
       const waiting = declined.filter((other) => other.locks.some((lock) => defect.locks.includes(lock)));
-      const fix = waiting.length > 0 ? await analyzer.previews.of(defect.findings) : null;
+      const fix = waiting.length > 0 ? await analyzer.previews.of(defect) : null;
       if (!fix) continue;
       const repaired = waiting.filter((other) => removesAll(fix, other.findings));
       for (const finding of repaired.flatMap((other) => other.findings))

@@ -142,9 +142,9 @@ function formatFix({ findings }: Entry, run: Run): string[] {
   return [offer, ...new Set(remarks)].map((line) => paragraph(line, run));
 }
 
-async function formatPreview({ findings }: Entry, run: Run): Promise<string[]> {
-  const fix = await run.analyzer.previews.of(findings);
-  return fix ? drawPreview(fix, findings, run) : [];
+async function formatPreview(defect: Entry, run: Run): Promise<string[]> {
+  const fix = await run.analyzer.previews.of(defect);
+  return fix ? drawPreview(fix, defect.findings, run) : [];
 }
 
 /** The steps of a race that the finding's one sentence cannot spell out. */

@@ -38,6 +38,7 @@ export async function printText(run: Run): Promise<void> {
     terminal.say(
       `${unplanned < defects.length ? check.moreFixes(unplanned, command) : check.noFixesPlanned(command)}\n`,
     );
+  else if (run.analyzer.previews.budget?.hasRefusedDiff) terminal.say(`${check.fewerPreviews(command)}\n`);
   if (!options.listsLocks) printUndecided(run);
   printSummary(run);
 }
