@@ -43,12 +43,62 @@ test('twice the files with one wrong key take about twice the work', async () =>
     expect(many[field] / few[field], field).toBeLessThan(2.5);
 });
 
-test('a plain check of many files plans three fixes and names the command for the rest, and --json plans all', async () => {
-  const cwd = withLocks(5, 100);
+test('a plain check of many files plans the first fixes and names the command for the rest, and --json plans all', async () => {
+  const cwd = withLocks(5, 400);
   const { stdout } = await check(cwd);
   expect(stdout.match(/Fix with --fix/g)).toHaveLength(3);
   expect(stdout).toMatch(/no fix was planned for the last 2 entries.* check --fix-dry-run --unsafe-fixes/);
   expect((await check(cwd, '--json')).stdout.match(/"verified": true/g)).toHaveLength(5);
+  // The cache now has all five plans.
+  expect((await check(cwd)).stdout).toBe(stdout);
+});
+
+const listImporters = (length: number): Record<string, string> =>
+  Object.fromEntries(Array.from({ length }, (_, index) => [`lib/${index}.js`, "import '../a.js';"]));
+
+test('naming a file that much of the project imports is no more work than checking the project', async () => {
+  const cwd = project([], { 'a.js': WRONG, ...listImporters(600) });
+  const [whole, named] = [sumWork(await workOf(cwd)), sumWork(await workOf(cwd, 'a.js'))];
+  for (const field of ['steps', 'runs', 'parsedCalls'] as const)
+    expect(named[field], field).toBeLessThanOrEqual(whole[field]);
+  expect((await check(cwd, 'a.js')).stdout).toContain('check a.js --fix-dry-run --unsafe-fixes');
+});
+
+const padding = (chars: number): string => `\n/*${'\npadding'.repeat(chars / 8)}\n*/`;
+
+test('a plain check of a large file leaves out first the changes of its fix, and then the fix', async () => {
+  const outputOf = async (chars: number) =>
+    (await check(project([], { 'a.js': WRONG + padding(chars) }))).stdout;
+  const large = await outputOf(400_000);
+  expect(large).toContain('Fix with --fix');
+  expect(large).toMatch(/shown without its changes.* check --fix-dry-run --unsafe-fixes/);
+  expect(await outputOf(800_000)).toMatch(/no fix was planned\..* check --fix-dry-run --unsafe-fixes/);
+});
+
+const section = (index: number): string => `(id) {
+  if (!(await redis.set('job${index}x:lock:' + id, '1', 'EX', 9, 'NX'))) return;
+  try { await lift(id); } finally { await redis.del('job${index}x:lock:' + id); }
+}\n`;
+
+test.each<[string, (indexes: number[]) => string]>([
+  ['functions', (indexes) => indexes.map((at) => `export async function job${at}${section(at)}`).join('')],
+  [
+    'methods',
+    (indexes) => `export class Jobs {${indexes.map((at) => `async job${at}${section(at)}`).join('')}}`,
+  ],
+  [
+    'properties',
+    (indexes) => `export default {${indexes.map((at) => `async job${at}${section(at)}`).join()}};`,
+  ],
+])('a repair by hand does not parse the %s of the other locks', async (_, write) => {
+  const parsedPerLock = async (count: number) => {
+    const code = CLIENT + write([...Array(count).keys()]);
+    const cwd = project([], { 'lockproof.config.json': '{ "fixes": "none" }', 'jobs.js': code });
+    const checks = (await workOf(cwd)).filter(({ purpose }) => purpose === 'verify');
+    expect(checks).toHaveLength(count);
+    return sumWork(checks).parsedCalls / count;
+  };
+  expect(await parsedPerLock(8)).toBe(await parsedPerLock(2));
 });
 
 test('a plain check of very many files plans no fix, unless it is given a few of them', async () => {

@@ -1,4 +1,5 @@
 /** Applies edits to a text, and maps offsets of the new text back to the old one. */
+import { countLeading } from '../../frontends/parse/lines.ts';
 import type { Range } from '../../support/types.ts';
 import type { Edit } from '../result.ts';
 
@@ -57,12 +58,14 @@ export function placeEdits(edits: readonly Edit[]): PlacedEdit[] {
 
 /** @param offset in the result, outside the text of all edits */
 export function oldOffsetOf(offset: number, edits: readonly PlacedEdit[]): number {
-  const previous = edits.findLast(({ placed }) => placed[1] <= offset);
+  const previous = edits[countLeading(edits, ({ placed }) => placed[1] <= offset) - 1];
   return previous ? offset - previous.placed[1] + previous.range[1] : offset;
 }
 
-export const findEditAround = ([start, end]: Range, edits: readonly PlacedEdit[]): PlacedEdit | undefined =>
-  edits.find(({ placed }) => placed[0] <= start && end <= placed[1]);
+export function findEditAround([start, end]: Range, edits: readonly PlacedEdit[]): PlacedEdit | undefined {
+  const edit = edits[countLeading(edits, ({ placed }) => placed[1] < end)];
+  return edit && edit.placed[0] <= start ? edit : undefined;
+}
 
 /** A range of the new text that differs from the old one. */
 interface Difference {
@@ -74,7 +77,7 @@ interface Difference {
 export function mapOffsetsBack(text: string, edits: readonly Edit[]): (offset: number) => number {
   const differences = placeEdits(edits).flatMap((edit) => alignWords(text, edit));
   return (offset) => {
-    const difference = differences.findLast(({ after }) => after[0] <= offset);
+    const difference = differences[countLeading(differences, ({ after }) => after[0] <= offset) - 1];
     if (!difference) return offset;
     const [from, to] = difference.after;
     const [start, end] = difference.before;

@@ -1,4 +1,5 @@
 /** Collects the steps of one repair in JavaScript, gives their new names, and checks the files that result. */
+import { tracked } from 'lockproof-engine/caches';
 import type { Model } from '../../project/interfaces.ts';
 import { fileOf, sourceOf, type SourceFile } from '../../semantic/sources.ts';
 import { getOrInsert } from '../../support/groups.ts';
@@ -9,6 +10,7 @@ import { nameAt } from '../javascript/import/index.ts';
 import { syntaxOf } from '../javascript/import/syntax.ts';
 import { Names } from '../javascript/text/names.ts';
 import { applyEdits, normalizeEdits } from '../draft/apply.ts';
+import { findEditedFunction, listOmissions, listTopLevelNames } from '../draft/excerpt.ts';
 import { GLOBALS } from '../draft/verify.ts';
 import { giveUp, type Change, type Places, type Step, type Subject } from './step.ts';
 import { insert, rewriteText } from './syntax.ts';
@@ -103,14 +105,8 @@ export class StepWriter {
 
   /** Gives up unless each changed file parses, resolves its new names, and declares none of them twice. */
   finish(): Step[] {
-    for (const [path, changes] of Map.groupBy(this.changes, (change) => change.path)) {
-      const before = this.parse(path);
-      const edited = applyEdits(this.readText(path), normalizeEdits(changes) ?? giveUp('steps overlap'));
-      const after = this.model.parseEdited(path, edited) ?? giveUp('the result does not parse');
-      const known = new Set([...GLOBALS, 'AbortController', 'Date', ...listFaultyNames(before.sourceCode)]);
-      const faulty = listFaultyNames(sourceOf(after)).find((name) => !known.has(name));
-      if (faulty) giveUp(`the name ${faulty}`);
-    }
+    for (const [path, changes] of Map.groupBy(this.changes, (change) => change.path))
+      this.checkNames(path, changes);
     return this.steps.map(({ change, ...step }) => {
       if (!change) return step;
       const { path, range, text } = this.widenToLines(change);
@@ -118,11 +114,29 @@ export class StepWriter {
     });
   }
 
+  private checkNames(path: string, changes: readonly Change[]): void {
+    const before = this.parse(path);
+    const { sourceCode } = before;
+    const isHeader = ({ range }: Change): boolean => range[1] === sourceCode.ast.body[0]?.range[0];
+    // Any other change at the top level may remove a declaration, or move it into a block.
+    const isLocal = changes.every((change) => isHeader(change) || findEditedFunction(sourceCode, change));
+    const edits = normalizeEdits([...changes, ...(isLocal ? listOmissions(before, changes) : [])]);
+    const edited = applyEdits(this.readText(path), edits ?? giveUp('steps overlap'));
+    const after = this.model.parseEdited(path, edited) ?? giveUp('the result does not parse');
+    const { undeclared, repeated } = listFaultyNames(sourceOf(after));
+    const isOmitted = (name: string): boolean => isLocal && listTopLevelNames(sourceCode).has(name);
+    const faulty = [...undeclared.filter((name) => !isOmitted(name)), ...repeated].find(
+      (name) => !listAcceptedNames(sourceCode).has(name),
+    );
+    if (faulty) giveUp(`the name ${faulty}`);
+  }
+
   /** Whole lines leave no doubt about an `await` or a `return` before a call. Two changes on one line stay as they are. */
   private widenToLines(change: Change): Change {
     const { path, range } = change;
     const text = this.readText(path);
-    const [start, end] = [text.lastIndexOf('\n', range[0] - 1) + 1, `${text}\n`.indexOf('\n', range[1])];
+    const lineEnd = text.indexOf('\n', range[1]);
+    const [start, end] = [text.lastIndexOf('\n', range[0] - 1) + 1, lineEnd < 0 ? text.length : lineEnd];
     const [before, after] = [text.slice(start, range[0]).trimStart(), text.slice(range[1], end).trimEnd()];
     const lines = [range[0] - before.length, range[1] + after.length] as const;
     const sharesLine = this.steps.some(
@@ -134,11 +148,17 @@ export class StepWriter {
   }
 }
 
-/** The names that are declared nowhere, or twice in one scope. */
-function listFaultyNames({ scopeManager }: SourceCode): string[] {
+/** The names that are declared nowhere, and those declared twice in one scope. */
+function listFaultyNames({ scopeManager }: SourceCode): Record<'repeated' | 'undeclared', string[]> {
   const variables = scopeManager?.scopes.flatMap((scope) => scope.variables) ?? [];
-  return [
-    ...(scopeManager?.globalScope?.through ?? []).map(({ identifier }) => identifier.name),
-    ...variables.flatMap(({ defs, name }) => (defs.length > 1 ? name : [])),
-  ];
+  return {
+    undeclared: (scopeManager?.globalScope?.through ?? []).map(({ identifier }) => identifier.name),
+    repeated: variables.filter(({ defs }) => defs.length > 1).map(({ name }) => name),
+  };
 }
+
+/** The globals that repairs write, and the faulty names that a file has already. */
+const listAcceptedNames = tracked(
+  (sourceCode: SourceCode) =>
+    new Set([...GLOBALS, 'AbortController', 'Date', ...Object.values(listFaultyNames(sourceCode)).flat()]),
+);

@@ -1,11 +1,10 @@
 /** Asks the parsed result of a draft which of the file's old names its new code reads. */
-import { childrenOf, isFunction } from 'lockproof-engine/syntax';
 import type { OpenFile } from '../../../project/interfaces.ts';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.ts';
 import type { Node } from '../../../support/types.ts';
 import { applyEdits, findEditAround, normalizeEdits, oldOffsetOf, placeEdits } from '../../draft/apply.ts';
+import { listOmissions } from '../../draft/excerpt.ts';
 import type { DraftEdit } from '../../draft/index.ts';
-import type { Edit } from '../../result.ts';
 
 interface NewReads {
   /** The offsets, in the old text, of the names that declare these variables. */
@@ -16,8 +15,8 @@ interface NewReads {
 
 /** Null if the edits overlap or their result does not parse, which the verifier reports. */
 export function findNewReads(file: OpenFile, unsorted: readonly DraftEdit[]): NewReads | null {
-  const { ast, text } = file.facts().sourceCode;
-  const edits = normalizeEdits([...unsorted, ...emptyOtherFunctions(ast, unsorted)]);
+  const { text } = file.facts().sourceCode;
+  const edits = normalizeEdits([...unsorted, ...listOmissions(file, unsorted)]);
   const program = edits && file.parse(applyEdits(text, edits));
   if (!program) return null;
   const placed = placeEdits(edits);
@@ -32,13 +31,4 @@ export function findNewReads(file: OpenFile, unsorted: readonly DraftEdit[]): Ne
     variables: new Set(added.flatMap(({ resolved }) => resolved?.identifiers.map(findOldOffset) ?? [])),
     members: new Set(accesses.map(textOf)),
   };
-}
-
-/** New code cannot read what a function without edits declares, so the parser is spared those bodies. */
-function emptyOtherFunctions(node: Node, edits: readonly Edit[]): Edit[] {
-  const [start, end] =
-    isFunction(node) && node.body.type === 'BlockStatement' ? node.body.range : [0, Infinity];
-  return edits.some(({ range }) => range[0] <= end && start <= range[1])
-    ? childrenOf(node).flatMap((child) => emptyOtherFunctions(child, edits))
-    : [{ range: [start, end], text: '{}' }];
 }
