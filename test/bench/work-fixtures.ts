@@ -120,9 +120,23 @@ ${CARGOES.slice(0, 3)
   .join('\n')}`,
 };
 
+/** Each file sends its own commands, and one fix has to move them all. */
+const sharedKey: Files = fileForEach(
+  (cargo) => `${CLIENT}
+export async function load(id, crane) {
+  if (!(await redis.set('ship:lock:' + id, '1', 'EX', 30, 'NX'))) return null;
+  try {
+    return await crane.load('${cargo}');
+  } finally {
+    await redis.del('ship:lock:' + id);
+  }
+}`,
+);
+
 export const FIXTURES: Readonly<Record<string, Files>> = {
   'right locks': rightLocks,
   'shared helper': sharedHelper,
   'retrying helper': retryingHelper,
   'recursive request': recursiveRequest,
+  'one key in many files': sharedKey,
 };
