@@ -84,18 +84,22 @@ function findTruncatedLocks(traces: readonly Trace[]): KeyState[] {
 }
 
 function findUnreachedAcquires(context: AnalysisContext, traces: readonly Trace[]): Gap[] {
+  const reached = new Set(traces.flatMap(({ run }) => [...run.reachedCalls]));
   return [...scanOf(context).lockCalls]
-    .filter((site) => !traces.some(({ run }) => run.reachedCalls.has(site)))
+    .filter((site) => !reached.has(site))
     .filter((site) => showsLock(site, context) && !callsFunctionWithoutRedis(site, context))
     .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
 }
 
 /** The acquires that took no key, because their receiver or callee was not resolved. */
 function findUnresolvedReceivers(context: AnalysisContext, traces: readonly Trace[]): Gap[] {
+  const acquiring = new Set(
+    traces.flatMap(({ server }) => server.acquired).flatMap(({ acquire }) => acquire.callStack),
+  );
   const calls = scanOf(context).acquireCalls.filter(
     (call) =>
       call.type === 'CallExpression' &&
-      !traces.some(({ server }) => server.acquired.some(({ acquire }) => acquire.callStack.includes(call))) &&
+      !acquiring.has(call) &&
       context.receivers.mayHideHelper(unwrapExpression(call.callee)),
   );
   return calls.map((site) => ({ kind: 'unresolvedReceiver', site, pattern: null }));

@@ -98,9 +98,12 @@ export function bearsOnFix(own: string, other: string): boolean {
   return value !== 'different' && reason !== 'furtherSegments';
 }
 
+/** Equal for two patterns that are read alike, so keys can be grouped by it. */
+export const likenessOf = (pattern: string): string => sharedPattern(pattern) ?? pattern;
+
 /** True if the keys are the same, or are unknown in the same way, as those of `acquire(key)` and `release(key)` are. */
 export const areReadAlike = (a: KeyReading, b: KeyReading): boolean =>
-  a.pattern === b.pattern || isOnePattern(a.pattern, b.pattern);
+  a.pattern === b.pattern || likenessOf(a.pattern) === likenessOf(b.pattern);
 
 /** True if the other key may be this one where values cannot be compared, as between two loops or two requests. */
 export const isAlikeOrUnread = (own: KeyReading, other: KeyReading): boolean =>

@@ -52,9 +52,9 @@ const OF_PREVIEWS: readonly Invariant[] = [everyExitReleases, overlappingTokensD
 export function monitorLocks(keys: readonly ClassifiedKey[], collector: FindingCollector): ClassifiedKey[] {
   const others = findOtherPaths(keys);
   const requests = groupByRequest([...keys.filter(isLock), ...others], collector);
-  const outcomes = [...requests.flatMap(checkInvariants), ...playScenarios(requests)].filter(
-    (outcome) => 'basis' in outcome || !isExplained(outcome, collector),
-  );
+  const found = [...requests.flatMap(checkInvariants), ...playScenarios(requests)];
+  const known = { sightings: indexByLock(collector.sightings), bases: indexByLock(collector.bases) };
+  const outcomes = found.filter((outcome) => 'basis' in outcome || !isExplained(outcome, known));
   for (const outcome of outcomes) record(outcome, collector);
   const violated = new Set(outcomes.flatMap((outcome) => ('gap' in outcome ? outcome.path.keyState : [])));
   return others.filter(({ keyState }) => violated.has(keyState));
@@ -143,17 +143,25 @@ function groupByRequest(keys: readonly ClassifiedKey[], collector: FindingCollec
   });
 }
 
+type OfLock<Item> = (path: Violation['path']) => readonly Item[];
+
+/** A section is known by its acquire. A lock that outlives its request is known by its key too. */
+function indexByLock<Item extends { readonly keyState: KeyState }>(items: readonly Item[]): OfLock<Item> {
+  const bySite = Map.groupBy(items, ({ keyState }) => localSite(keyState.acquire));
+  return ({ keyState, lifetime }) => [
+    ...(bySite.get(localSite(keyState.acquire)) ?? []),
+    ...(lifetime === 'section' ? [] : items.filter((item) => isSameKey(item.keyState.key, keyState))),
+  ];
+}
+
 /** True if a checker has named a defect or a gap of the same obligation, or has accepted this kind of violation. */
 function isExplained(
   { gap, path, report, excuses = [] }: Violation,
-  { sightings, bases }: FindingCollector,
+  { sightings, bases }: { sightings: OfLock<Sighting>; bases: OfLock<Basis> },
 ): boolean {
   // Each exit is a finding of its own, and so is each piece of work that goes on after a takeover.
   if (report && ['deposedWorks', 'endsHeld', 'lateOwnerWorks'].includes(gap)) return false;
   const { obligations } = BASES[gap];
-  const isOfLock = ({ keyState }: { readonly keyState: KeyState }): boolean =>
-    localSite(keyState.acquire) === localSite(path.keyState.acquire) ||
-    (path.lifetime !== 'section' && isSameKey(keyState.key, path.keyState));
   // The option of `unawaitedWork` may be off, whereas work that is all outside the lock is always reported.
   const refutes = ({ defect, keyState }: Sighting): boolean =>
     !isTokenAdvice(defect, keyState) &&
@@ -162,6 +170,6 @@ function isExplained(
   const explains = ({ name }: Basis): boolean =>
     excuses.some((excuse) => excuse === name) ||
     (BASES[name].kind === 'gap' && BASES[name].obligations.some((each) => obligations.includes(each)));
-  const caveats = bases.filter((basis) => isOfLock(basis) && basis.name !== 'workNotAwaited');
-  return sightings.filter(isOfLock).some(refutes) || caveats.some(explains);
+  const caveats = bases(path).filter((basis) => basis.name !== 'workNotAwaited');
+  return sightings(path).some(refutes) || caveats.some(explains);
 }

@@ -4,6 +4,7 @@ import { tracked } from 'lockproof-engine/caches';
 import { luaLanguage } from '../frontends/lua/language.ts';
 import type { FileLock, Locks } from '../locks/index.ts';
 import { locate, sourceOf } from '../semantic/sources.ts';
+import { addTo } from '../support/groups.ts';
 import { readDirectives } from './directives.ts';
 import { describeKey, describeUnnamedKey } from './messages.ts';
 import type { Model, OpenFile } from '../project/interfaces.ts';
@@ -111,12 +112,19 @@ export const collectOptions = <Field extends keyof RuleOption>(
     ),
   );
 
-function withKey(problem: Problem<string>, { messages }: RuleDefinition, { locks }: Locks): TextData {
+/** The locks that each call releases or renews. */
+const indexByLaterCall = tracked(({ locks }: Locks) => {
+  const index = new Map<Node, FileLock[]>();
+  for (const lock of locks)
+    for (const call of new Set([...lock.releases, ...lock.renewals].map((act) => act.call)))
+      addTo(index, call, lock);
+  return index;
+});
+
+function withKey(problem: Problem<string>, { messages }: RuleDefinition, locks: Locks): TextData {
   const { data, node, lock, finding, messageId } = problem;
   // Locks with their own acquires may share a release helper.
-  const sharing = locks.filter(({ releases, renewals }) =>
-    [...releases, ...renewals].some(({ call }) => call === node),
-  );
+  const sharing = indexByLaterCall(locks).get(node) ?? [];
   const key = lock && describeKey([lock, ...sharing], finding);
   return { ...data, key: key ?? data.key ?? describeUnnamedKey(messages[messageId]?.en ?? '') };
 }

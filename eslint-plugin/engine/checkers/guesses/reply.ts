@@ -41,6 +41,10 @@ export function findUnreadGuard(runs: Runs): Located | undefined {
     findRememberedReply(faulted, usual, ({ eventIndex }) => refusal < eventIndex && eventIndex <= offence) ??
     usual.run.guesses.find((guess) => startsAcquireAndWork(guess, runs) || makesCallback(guess, runs));
   if (guard) return guard;
+  const getsPendingReply = ({ kind, inputs }: Guess): boolean =>
+    kind === 'relay' || inputs.some((input) => input.kind === 'promise');
+  const pending = informed.find(getsPendingReply);
+  if (!pending) return undefined;
   // The run calls all callbacks at once, whereas `from(acquire()).pipe(switchMap(work))` waits for the reply.
   const callbacks = faulted.run.guesses
     .filter(({ eventIndex }) => eventIndex > lock.keyState.acquire.eventIndex)
@@ -53,9 +57,7 @@ export function findUnreadGuard(runs: Runs): Located | undefined {
         dependsOnInput(condition),
     ),
   );
-  const getsPendingReply = ({ kind, inputs }: Guess): boolean =>
-    kind === 'relay' || inputs.some((input) => input.kind === 'promise');
-  return isInCallback ? informed.find(getsPendingReply) : undefined;
+  return isInCallback ? pending : undefined;
 }
 
 /** The run calls both methods of `createGate({ acquire() { … }, release() { … } })` at once, but unread code may wait for the first one's reply. */

@@ -6,7 +6,7 @@ import { creationKind } from '../../explore/commands.ts';
 import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.ts';
 import { describeCourse } from '../../lock/course.ts';
 import { listAcquisitions, type KeyOnPath } from '../../lock/key-on-path.ts';
-import { areReadAlike } from '../../lock/key.ts';
+import { likenessOf } from '../../lock/key.ts';
 import { findKeepingCourse, listRoles, type ReleaseRole } from '../../lock/releases.ts';
 import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.ts';
 import { isAcquiredElsewhere, type KeyState } from '../../models/redis/server.ts';
@@ -28,15 +28,18 @@ const LEADERSHIP: Life = { lifetime: 'leadership', isKept: false, roles: [] };
 /** @param keys the file's classified keys, which include the paths with a failure and those with a second request */
 export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
   const decided = new Map<string, Life>();
+  const byLikeness = Map.groupBy(keys, ({ keyState }) => likenessOf(keyState.pattern));
+  const listAlike = (pattern: string): KeyOnPath[] => byLikeness.get(likenessOf(pattern)) ?? [];
   const ofAcquire: LifeOf = (key) => {
     const id = idOfCaller(key.keyState);
-    const life = decided.get(id) ?? (servesLeaders(key) ? LEADERSHIP : decide(key, keys));
+    const life =
+      decided.get(id) ?? (servesLeaders(key) ? LEADERSHIP : decide(key, listAlike(key.keyState.pattern)));
     decided.set(id, life);
     return life;
   };
   /** A helper that claims the key for a leader shows no renewal when it runs by itself. */
   const servesLeaders = ({ keyState: { acquire, pattern } }: KeyOnPath): boolean => {
-    const callers = keys.filter(
+    const callers = listAlike(pattern).filter(
       ({ keyState: other }) =>
         !isAcquiredElsewhere(other) &&
         other.pattern === pattern &&
@@ -47,7 +50,7 @@ export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
   };
   /** A release or a renewal by itself has the lifetime of its acquires, in this file or another. */
   const ofRelease: LifeOf = ({ baselineTrace, keyState }) => {
-    const acquires = keys
+    const acquires = listAlike(keyState.pattern)
       .filter((other) => !isAcquiredElsewhere(other.keyState) && isOfSameLock(other.keyState, keyState))
       .map((other) => ({ ...ofAcquire(other), depth: other.keyState.acquire.callStack.length }));
     const elsewhere = baselineTrace.context.crossFile?.lifetimes?.get(sharedPattern(keyState.pattern) ?? '');
@@ -60,15 +63,14 @@ export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
 export const idOfCaller = ({ acquire, pattern }: KeyState): string =>
   `${acquire.callStack.map(({ range }) => range.join()).join()} ${pattern}`;
 
-/** Two keys that are merely unknown are not one key, so a cache's plain SET says nothing about a mutex beside it. */
+/** For keys that are read alike. Two that are merely unknown are not one key, so a cache's plain SET says nothing about a mutex beside it. */
 const isOfSameLock = (other: KeyState, lock: KeyState): boolean =>
-  areReadAlike(other, lock) &&
-  (isSpecificPattern(lock.pattern) ||
-    creationKind(other) !== 'write' ||
-    other.acquire.site === lock.acquire.site);
+  isSpecificPattern(lock.pattern) ||
+  creationKind(other) !== 'write' ||
+  other.acquire.site === lock.acquire.site;
 
-function decide(key: KeyOnPath, keys: readonly KeyOnPath[]): Life {
-  const onKey = keys.filter(({ keyState }) => isOfSameLock(keyState, key.keyState));
+function decide(key: KeyOnPath, alike: readonly KeyOnPath[]): Life {
+  const onKey = alike.filter(({ keyState }) => isOfSameLock(keyState, key.keyState));
   const id = idOfCaller(key.keyState);
   const courses = [...listAcquisitions(key), ...onKey]
     .filter((path) => !isAcquiredElsewhere(path.keyState) && idOfCaller(path.keyState) === id)

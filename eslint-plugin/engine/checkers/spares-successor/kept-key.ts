@@ -2,6 +2,7 @@
  * Checks code that takes a lock's key from state which the holder has written, as a shutdown hook or a shared heartbeat does. That
  * state is empty between requests, so the code is run while A works.
  */
+import { tracked } from '../../caches.ts';
 import { entryOf } from '../../explore/call-stack.ts';
 import { namesKey } from '../../explore/commands.ts';
 import { readsValue } from '../../explore/control-dependence.ts';
@@ -29,9 +30,9 @@ export function checkKeptKey(lock: LockContext): void {
   const { baselineTrace, keyState, traces } = lock;
   const { budget } = baselineTrace.context;
   // The holder of a library's lock keeps a handle, which compares its own token.
-  const runs = (keyState.acquire.library === null ? traces : [])
+  const runs = (keyState.acquire.library === null ? listTakingKeyFromState(traces) : [])
     .flatMap((alone) => {
-      const step = mayTakeKeyFromState(alone) ? stepBeside(baselineTrace, alone) : null;
+      const step = stepBeside(baselineTrace, alone);
       return step ? { step, alone } : [];
     })
     .slice(0, MAX_OTHER_STEPS)
@@ -41,6 +42,9 @@ export function checkKeptKey(lock: LockContext): void {
     );
   noteUnreachedReleases([...traces, ...runs], lock);
 }
+
+/** Each lock of a file asks about the same traces. */
+const listTakingKeyFromState = tracked((traces: readonly Trace[]) => traces.filter(mayTakeKeyFromState));
 
 /** True for the default path of an entry that acquires nothing, and that skips a release or reads its key from state. */
 function mayTakeKeyFromState(trace: Trace): boolean {

@@ -57,7 +57,10 @@ export function findHelpers(
   const acquires = graph.calls.filter(({ node }) => lockCalls.has(node));
   const releases = graph.calls.filter((call) => isRelease(call) && !indirect.includes(call.node));
   const acquiring = regionsReaching(graph, acquires, regionsServing);
-  const holding = [...acquiring].filter((region) => returnsHolding(region, acquires));
+  const byFunction = Map.groupBy(acquires, ({ node }): Node | null | undefined => functionAround(node));
+  const holding = [...acquiring].filter((region) =>
+    returnsHolding(region, byFunction.get(region.node) ?? []),
+  );
   const releasing = regionsReaching(
     graph,
     [...releases, ...acquires.filter(({ node }) => receivesWork(node))],
@@ -124,9 +127,10 @@ function isRelease({ node, name, role }: ScannedCall): boolean {
 /**
  * True for a function that acquires, has no `finally`, and is named as an acquire or returns the value that it stored. Its deletes
  * then back out or clear a stale key.
+ * @param acquires those directly in the function
  */
 function returnsHolding({ node: fn, name, calls }: Region, acquires: readonly ScannedCall[]): boolean {
-  const own = acquires.filter(({ node }) => functionAround(node) === fn && !receivesWork(node));
+  const own = acquires.filter(({ node }) => !receivesWork(node));
   if (own.length === 0 || !isFunction(fn) || calls.some(isCleanUp)) return false;
   const operands = own.flatMap(({ node }) =>
     node.arguments.slice(1).flatMap((each) => (each.type === 'Identifier' ? each.name : [])),

@@ -1,4 +1,5 @@
 /** Finds the files that may name a key: by its literal text, and by the constants and functions that build it. */
+import { pure } from 'lockproof-engine/caches';
 import { literalPartsOf, wordsOf } from 'lockproof-engine/key-patterns';
 import { markRead } from 'lockproof-engine/reads';
 import type { TextFilter } from '../../workspace/source-index.ts';
@@ -12,6 +13,8 @@ import { codeOf } from '../../frontends/parse/components.ts';
 import { defineFacts, findFact } from '../../workspace/text-facts.ts';
 import { listLoweredImports } from '../helpers/graph.ts';
 
+const CACHED_TEXTS = 16;
+
 /** The files with a string that spells the key, whole or as a list of its segments. */
 export function findLiteralFiles(model: Model, pattern: string, from: string, filter?: TextFilter): string[] {
   const segments = pattern.split(/[*:]/).filter((segment) => /\w/.test(segment));
@@ -22,9 +25,9 @@ export function findLiteralFiles(model: Model, pattern: string, from: string, fi
 const spellsKey = defineFacts('spells key', (pattern: string, filter: string) => {
   const further = findFact(filter);
   const spells = (text: string, part: string): boolean =>
-    listMentions(text, wordsOf(part).at(-1) ?? part).some((mention) =>
-      literalPartsOf(mention.pattern).some((other) => isSamePart(part, other)),
-    );
+    indexPartsIn(text)(wordsOf(part).at(-1) ?? part)
+      .get(trimColons(part))
+      ?.some((other) => hasNeededSeparator(part, other)) ?? false;
   return (text: string): boolean =>
     further?.test(text, '') !== false && literalPartsOf(pattern).every((part) => spells(text, part));
 });
@@ -32,8 +35,20 @@ const spellsKey = defineFacts('spells key', (pattern: string, filter: string) =>
 const trimColons = (part: string): string => part.replaceAll(/^:|:$/g, '');
 
 /** A single word is common in other strings, so as a prefix it needs its separator. */
-const isSamePart = (part: string, other: string): boolean =>
-  trimColons(part) === trimColons(other) && (!/^\w+:$/.test(part) || other.endsWith(':'));
+const hasNeededSeparator = (part: string, other: string): boolean =>
+  !/^\w+:$/.test(part) || other.endsWith(':');
+
+/** The literal parts of the strings with a word. Each key of a file asks about that file, mostly for one word such as `lock`. */
+const indexPartsIn = pure(
+  (text) =>
+    pure((word) =>
+      Map.groupBy(
+        new Set(listMentions(text, word).flatMap(({ pattern }) => literalPartsOf(pattern))),
+        trimColons,
+      ),
+    ),
+  CACHED_TEXTS,
+);
 
 /** Adds the files that import the key from `from`, from its imports, or from one of `literalFiles`. */
 export const findKeyFiles = stored('key files', (model: Model, from: string, pattern: string): string[] => {

@@ -1,5 +1,5 @@
 /** The calls in one file that receive a key, as plain data. Each is a use of the lock, or a gap if no command explains it. */
-import { areReadAlike, deletesOnlyOtherKeys, readKey } from 'lockproof-engine';
+import { deletesOnlyOtherKeys, likenessOf, readKey } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import { literalPartsOf } from 'lockproof-engine/key-patterns';
 import { outlineScript } from 'lockproof-engine/lua';
@@ -61,15 +61,13 @@ const listTracedUses = stored('traced', (model: Model, path: string): [string, U
   const file = model.files.mayContainLock(path) ? model.open(path) : null;
   if (!file) return [];
   const { commands, analysis } = file.locks();
+  const held = Map.groupBy(
+    analysis.locks.map(({ keyState }) => keyState),
+    ({ key }) => likenessOf(readKey(key).pattern),
+  );
   // A store's own record stands for every key with its prefix, but a delete that only a cache calls is no use of it.
   const isOfCache = ({ command, effect, trace }: TracedCommand): boolean =>
-    deletesOnlyOtherKeys(
-      command,
-      analysis.locks
-        .map(({ keyState }) => keyState)
-        .filter(({ key }) => areReadAlike(readKey(key), readKey(effect.key))),
-      trace.context,
-    );
+    deletesOnlyOtherKeys(command, held.get(likenessOf(readKey(effect.key).pattern)) ?? [], trace.context);
   return [
     ...Map.groupBy(
       commands.filter((one) => !isOfCache(one)),

@@ -1,6 +1,7 @@
 /** How code consumes the reply of a call, and what its branches imply about that reply. */
 import { recursive } from '../recursive.ts';
 import { calleeName, functionOf, isCallOf, parentOf, unwrap, wrapped } from '../syntax/ast.ts';
+import { tracked } from 'lockproof-engine/caches';
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { replyNode } from '../redis/commands.ts';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../support/types.ts';
@@ -144,18 +145,20 @@ export function conditionsOf(child: Node): Condition[] {
         : [];
     case 'BlockStatement':
     case 'Program':
-      return parent.body
+      return listEarlyExits(parent)
         .filter(({ range }) => range[1] <= child.range[0])
         .reverse()
-        .flatMap((statement): [Node, boolean][] =>
-          statement.type === 'IfStatement' && alwaysExits(statement.consequent)
-            ? [[statement.test, false]]
-            : [],
-        );
+        .map(({ test }) => [test, false]);
     default:
       return [];
   }
 }
+
+const listEarlyExits = tracked(({ body }: { readonly body: readonly Node[] }) =>
+  body
+    .filter((statement) => statement.type === 'IfStatement')
+    .filter(({ consequent }) => alwaysExits(consequent)),
+);
 
 /** All conditions under which a node runs, nearest first. */
 export const conditionsAround = (node: Node): Condition[] =>

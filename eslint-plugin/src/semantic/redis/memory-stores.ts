@@ -1,4 +1,5 @@
 /** Tells a backend that keeps its keys in the process from a Redis client, although the two have the same methods. */
+import { tracked } from 'lockproof-engine/caches';
 import { commandSpec } from 'lockproof-engine/commands';
 import { isFunction, isOfType } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../support/types.ts';
@@ -11,6 +12,7 @@ import { fileOf, nodesIn, textOf, trySearch } from '../sources.ts';
 import { calledOn, calleeName, classOf } from '../syntax/ast.ts';
 import { isCollection } from './clients.ts';
 import { commandName } from './commands.ts';
+import type { FileFacts } from './file.ts';
 
 /** True if the receiver is an object or a class of the project, and neither it nor a subclass lets the method leave the process. */
 export function isMemoryStore(receiver: Node, method: string): boolean {
@@ -30,15 +32,18 @@ export function isCommandOnMemoryStore(call: CallExpression): boolean {
 
 /** True for an object of unknown origin in a file that acquires through another one. Only that justifies a search for what callers pass. */
 function isInjectedBesideClient(receiver: Node): boolean {
-  const clients = fileOf(receiver)
-    .facts()
-    .commands.flatMap((command) => (command.options.nx && command.receiver ? textOf(command.receiver) : []));
+  const clients = listAcquiringClients(fileOf(receiver).facts());
   return (
-    clients.length > 0 &&
-    !clients.includes(textOf(receiver)) &&
+    clients.size > 0 &&
+    !clients.has(textOf(receiver)) &&
     valuesOf(receiver, RECEIVERS).every(({ kind }) => kind === 'unknown' || kind === 'shape')
   );
 }
+
+const listAcquiringClients = tracked(
+  ({ commands }: FileFacts) =>
+    new Set(commands.flatMap(({ options, receiver }) => (options.nx && receiver ? textOf(receiver) : []))),
+);
 
 const isOwnObject = ({ kind }: Definition): boolean =>
   kind === 'instance' || kind === 'constructed' || kind === 'value';

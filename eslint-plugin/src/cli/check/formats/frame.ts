@@ -1,5 +1,7 @@
 /** A code frame: source lines, with a label under each marked call. */
+import { pure } from 'lockproof-engine/caches';
 import type { Location } from '../../../api/index.ts';
+import { LineMap } from '../../../frontends/parse/lines.ts';
 import { widthOf, wrapped } from '../../shared/terminal.ts';
 import type { Run } from '../run.ts';
 import { formatPosition } from './wording.ts';
@@ -59,14 +61,17 @@ export function drawFrame(labels: readonly Label[], home: string, run: Run): str
   });
 }
 
+/** The entries are sorted by file, and each shows few files. */
+const linesOf = pure((source) => new LineMap(source), 8);
+
 function markLine(label: Label, source: string): Marked {
   const [start, end] = label.range;
-  const above = source.slice(0, start).split(LINE_BREAK);
+  const { line, column } = linesOf(source).positionAt(start);
   const [rest = ''] = source.slice(start).split(LINE_BREAK, 1);
   return {
     ...label,
-    line: above.length,
-    before: expandTabs(above.at(-1) ?? ''),
+    line,
+    before: expandTabs(source.slice(start - column, start)),
     marked: expandTabs(rest.slice(0, end - start)),
     after: expandTabs(rest.slice(end - start)),
   };

@@ -1,6 +1,9 @@
 /** Recognises the releases that run when the process stops. */
+import { tracked } from 'lockproof-engine/caches';
 import { functionName } from 'lockproof-engine/syntax';
 import { isShutdownName, words } from 'lockproof-engine/vocabulary';
+import type { Locks } from '../../../locks/index.ts';
+import { addTo } from '../../../support/groups.ts';
 import { functionsAround, stringValue } from '../../../semantic/syntax/ast.ts';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
 import type { Invocation } from '../../../semantic/syntax/functions.ts';
@@ -46,16 +49,21 @@ const isStopName = words(
 export const mayBeShutdownHook = (site: Site): boolean =>
   listReleasers(site).some((fn) => isStopName(functionName(fn))) || isShutdownHook(site);
 
+/** The call stacks of a file's commands, by each call on them. */
+const indexStacks = tracked(({ commands }: Locks) => {
+  const stacks = new Map<Node, (readonly Node[])[]>();
+  for (const { command } of commands)
+    for (const call of command.callStack) addTo(stacks, call, command.callStack);
+  return stacks;
+});
+
 /** True if a shutdown hook of the command's own file sends it: in a run, or for each key of a list, which a run may find empty. */
 export function isSentAtShutdown(file: OpenFile, command: Node): boolean {
-  const stacks = file.locks().commands.map(({ command: { callStack } }) => callStack);
+  const stacks = indexStacks(file.locks()).get(command) ?? [];
   const [fn] = file.language ? [] : functionsAround(command);
   const isForEachKey = (call: Invocation): boolean =>
     call.arguments.length === 1 && call.arguments.every((key) => evaluateString(key).some(isLoopItem));
-  return [
-    ...stacks.filter((stack) => stack.includes(command)).flat(),
-    ...(fn ? callersOf(fn, FILE).calls.filter(isForEachKey) : []),
-  ].some(
+  return [...stacks.flat(), ...(fn ? callersOf(fn, FILE).calls.filter(isForEachKey) : [])].some(
     (call) =>
       placeOf(call).names.some((name) => isShutdownName(name) || SHUTDOWN_METHODS.has(name)) ||
       functionsAround(call).some(isRegisteredForShutdown),
