@@ -32,3 +32,24 @@ test.each([
   expect(applied).toEqual([]);
   expect(left.map(({ fix }) => fix.kind)).toEqual(['unsafe']);
 });
+
+test.each([
+  ['a handler', HOLD],
+  [
+    'a wrapper',
+    HOLD.replace(
+      "{ await free('seat:' + seat); }",
+      '{ await vacate(seat); }\nconst vacate = (seat) => free(`seat:${seat}`);',
+    ),
+  ],
+])('a leader that stops after a loss gives no safe fix to a hold that %s ends', async (_, hold) => {
+  const { files } = await fixProject({
+    'lock.js': HELPER.replace('await redis.expire', 'return await redis.expire'),
+    'a.js': LEADERSHIP.replace(
+      "() => extend('leader')",
+      "async () => { if (!(await extend('leader'))) process.exit(1); }",
+    ),
+    'b.js': hold,
+  });
+  expect(files['lock.js']).toContain("export async function free(key) { await redis.del('lock:' + key); }");
+});

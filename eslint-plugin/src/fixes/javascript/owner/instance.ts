@@ -45,7 +45,11 @@ export function findOwnerOfInstance(
     isShown: owner.isShown && holds && competitors.length === 0,
     mayBeShared: !holds && (site.use.role === 'release' || !!site.use.command.value),
     isSentByHolder:
-      holds || site.use.role === 'renew' || stopsTimerOfLock(site, uses) || endsOwnSection(site, all),
+      holds ||
+      site.use.role === 'renew' ||
+      stopsTimerOfLock(site, uses) ||
+      endsOwnSection(site, all) ||
+      !!findHoldingInstance(ofHolder, 'one'),
   };
 }
 

@@ -9,6 +9,7 @@ import { targetOf } from '../../../semantic/resolution/definitions.ts';
 import { conditionsAround } from '../../../semantic/flow/reply-uses.ts';
 import { fileOf, nodesIn } from '../../../semantic/sources.ts';
 import { evaluateString, type Part } from '../../../semantic/strings/evaluate.ts';
+import { asParameter } from '../../../semantic/syntax/functions.ts';
 import { bindingOf } from '../../../semantic/syntax/variables.ts';
 import type { Node } from '../../../support/types.ts';
 import { statementsIn } from '../../../semantic/syntax/statements.ts';
@@ -16,10 +17,15 @@ import { expectsStoredValue } from './same-key.ts';
 import { isUnderFlag, listFlagsSetBy, listLeaderFlags, servesOwnTerm } from './leader.ts';
 import { isSharedState } from './shared-state.ts';
 import { isShutdownHook } from './shutdown.ts';
-import { isAcquire, isPaired, withCallers, type Site } from './index.ts';
+import { holdsOnEveryPath, isAcquire, isPaired, withCallers, type Site } from './index.ts';
 
-/** The class, factory function or module whose instance holds the lock; null if requests hold it, or may pass it between processes. */
-export function findHoldingInstance(sites: readonly Site[]): Node | null {
+type Callers = 'every' | 'one';
+
+/**
+ * The class, factory function or module whose instance holds the lock; null if requests hold it, or may pass it between processes.
+ * @param callers whether every caller of a helper that is given its key has to be the holder, or one is enough
+ */
+export function findHoldingInstance(sites: readonly Site[], callers: Callers = 'every'): Node | null {
   const [acquires, others] = [sites.filter(isAcquire), sites.filter((site) => !isAcquire(site))];
   const releases = others.filter(({ use }) => use.role === 'release');
   const [first] = acquires;
@@ -53,7 +59,7 @@ export function findHoldingInstance(sites: readonly Site[]): Node | null {
   if (!hasOneKey && !holdsOneLock()) return null;
   // A lease that is neither renewed nor held until shutdown covers one piece of work, and two pieces may overlap.
   const isLongLived = others.some(({ use }) => use.role === 'renew') || releases.some(isShutdownHook);
-  return isLongLived && others.every((site) => isSentByHolder(site, acquires)) ? owner : null;
+  return isLongLived && others.every((site) => isSentByHolder(site, acquires, callers)) ? owner : null;
 }
 
 /** True if the string is the same in every call of the owner's functions. */
@@ -82,7 +88,7 @@ function isDeclaredOutsideCalls(node: Node, owner: Node): boolean {
 }
 
 /** True if the command compares the instance's value, or the process that sends it has to be the one that acquired. */
-function isSentByHolder(site: Site, acquires: readonly Site[]): boolean {
+function isSentByHolder(site: Site, acquires: readonly Site[], callers: Callers): boolean {
   if (!acquires.every((acquire) => expectsStoredValue(site, acquire))) return false;
   if (isPaired(site) || site.use.guard?.owner || site.use.isAtomic || site.use.role === 'compareOwner')
     return true;
@@ -100,7 +106,14 @@ function isSentByHolder(site: Site, acquires: readonly Site[]): boolean {
   const dependsOnState = ({ call }: Site): boolean =>
     conditionsAround(call).some(([condition]) => readsState(condition)) ||
     readsState(functionOf(call) ?? call);
-  return withCallers(site).some(dependsOnState) || isShutdownHook(site) || servesOwnTerm(site);
+  if (servesOwnTerm(site)) return true;
+  // A helper that is given its key may also end a hold, which any process may do. So one caller says nothing about the others.
+  if (callers === 'every' && evaluateString(site.use.key).some(({ node }) => asParameter(node)))
+    return holdsOnEveryPath(
+      site,
+      (one) => dependsOnState(one) || (one.helper?.callers.length ? null : isShutdownHook(one)),
+    );
+  return withCallers(site).some(dependsOnState) || isShutdownHook(site);
 }
 
 const stateNamedBy = (node: Node): string | null => (isSharedState(node) ? propertyName(node) : null);
