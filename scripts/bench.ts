@@ -11,12 +11,11 @@ interface Benchmark {
 }
 
 const BENCHMARKS = new Map<string, Benchmark>([
-  ['check', { file: 'check.ts' }],
+  ['features', { file: 'features.ts' }],
   ['check:scaling', { file: 'check-scaling.ts' }],
   ['commits', { file: 'commits.ts' }],
   ['work', { file: 'work.ts' }],
   ['work:gate', { file: 'work-gate.ts' }],
-  ['lint', { file: 'lint-large.ts' }],
   ['lint:peers', { file: 'lint.mjs', needsRivals: true }],
   ['lint:gate', { file: 'gate.mjs' }],
   ['locks', { file: 'locks.mjs' }],

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { median } from '../../scripts/median.mjs';
-import { FILES, scanProject } from './editor/scan.mjs';
 import { startSession } from './editor/session.mjs';
 import { withLocks, withoutLocks } from './editor/texts.mjs';
 import { table } from './lib/table.mjs';
@@ -88,7 +87,6 @@ async function measure(server, folder, text) {
 const folder = createProject();
 const results = Object.fromEntries(Object.keys(SERVERS).map((name) => [name, []]));
 const idle = [];
-let scan;
 try {
   for (let round = 0; round < ROUNDS; round++) {
     for (const [name, server] of Object.entries(SERVERS)) {
@@ -96,7 +94,6 @@ try {
     }
     idle.push(await measure(SERVERS[OURS], folder, withoutLocks));
   }
-  scan = await scanProject(SERVERS[OURS], folder);
 } finally {
   rmSync(folder, { recursive: true });
 }
@@ -130,7 +127,6 @@ const figures = [
   ['keystroke in a file without locks, ms', middle(idle, 'keyMs'), 2],
   ['memory, MB', middle(results[OURS], 'memoryMb'), 250],
   ['memory without locks, MB', middle(idle, 'memoryMb'), 70],
-  [`scan of ${FILES} files, ${scan.files} of them with findings, s`, scan.ms / 1000, 10],
 ];
 console.log();
 for (const [name, value, limit] of figures) {

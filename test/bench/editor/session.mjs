@@ -65,8 +65,6 @@ export async function startSession(server, folder, configure) {
       });
       return diagnosticsOf(document);
     },
-    /** Ours alone can do this. */
-    scan: (uris) => connection.sendRequest('lockproof/scan', { uris }),
     memoryMb: () =>
       Number(execFileSync('ps', ['-o', 'rss=', '-p', String(child.pid)], { encoding: 'utf8' })) / 1024,
     async end() {
