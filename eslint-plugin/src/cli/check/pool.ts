@@ -5,6 +5,7 @@ import { INSTALL_FOLDER, IS_SOURCE } from '../../install-folder.ts';
 import type { AnalyzerSetup, FileReport } from './analyzer.ts';
 import type { SourceFile } from './discover.ts';
 import type { RunContext } from './run.ts';
+import { shareHeapWithWorkers } from './v8.ts';
 
 /** A worker needs about this long to load the analyser, index the project and reach full speed. */
 const WARM_UP_MS = 2_000;
@@ -43,6 +44,7 @@ export async function analyzeFiles(files: readonly SourceFile[], context: RunCon
   const addWorker = (): void => {
     const { Worker } = process.getBuiltinModule('node:worker_threads');
     const entry = join(INSTALL_FOLDER, IS_SOURCE ? 'cli/check/worker.ts' : 'check-worker.js');
+    shareHeapWithWorkers();
     const worker = new Worker(entry, { workerData: job });
     worker.on('error', () => undefined);
     worker.on('message', (message: WorkerMessage) => {

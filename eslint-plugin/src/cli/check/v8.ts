@@ -4,33 +4,51 @@ import { runInNewContext } from 'node:vm';
 
 /** Setting a flag invalidates the code cache of Node's own modules, so it comes after the imports. */
 export function tuneV8(): void {
-  // V8 otherwise lets the heap grow to four times its live size, which on a large project is mostly dead trees and traces.
-  setFlagsFromString('--heap-growing-percent=40');
   // The analyser has many warm functions and few hot ones, so inlining costs the compiler more time than it saves.
   setFlagsFromString('--no-turbo-inlining');
 }
 
-const LARGE_HEAP_BYTES = 350 * 2 ** 20;
-const HEAP_POLL_MS = 500;
+/**
+ * By how much the old generation may grow until the next full collection, from each of its sizes on. V8's own factor of four fills a large
+ * heap with dead trees and traces. In a small heap, a lower one only marks the same live objects again and again.
+ */
+const GROWTH = [
+  { fromMb: 0, percent: 300 },
+  { fromMb: 110, percent: 100 },
+  { fromMb: 220, percent: 40 },
+  { fromMb: 330, percent: 10 },
+];
+/** The setting holds for all threads, and only the main one measures its heap. */
+const MAX_PERCENT_WITH_WORKERS = 40;
 
-const isHeapLarge = (): boolean => getHeapStatistics().used_heap_size >= LARGE_HEAP_BYTES;
+let growth: { percent?: number; maxPercent: number } | undefined;
 
-/** Has V8 collect more often once the heap is large, because its room for garbage then takes hundreds of megabytes. */
+/** Fits the heap's growth to its size at each call of `isHeapExhausted`, until the returned function is called. */
 export function watchHeap(): () => void {
-  const stop = (): void => {
-    clearInterval(timer);
+  growth = { maxPercent: Infinity };
+  return () => {
+    growth = undefined;
   };
-  const timer = setInterval(() => {
-    if (!isHeapLarge()) return;
-    setFlagsFromString('--heap-growing-percent=10');
-    stop();
-  }, HEAP_POLL_MS);
-  return stop;
 }
+
+export function shareHeapWithWorkers(): void {
+  if (growth) growth.maxPercent = MAX_PERCENT_WITH_WORKERS;
+  limitGrowth(readOldMb());
+}
+
+function limitGrowth(oldMb: number): void {
+  const row = GROWTH.findLast(({ fromMb }) => fromMb <= oldMb);
+  if (!growth || !row) return;
+  const percent = Math.min(row.percent, growth.maxPercent);
+  if (percent !== growth.percent) setFlagsFromString(`--heap-growing-percent=${percent}`);
+  growth.percent = percent;
+}
+
+const LARGE_HEAP_BYTES = 350 * 2 ** 20;
 
 /** The cache is written through buffers outside the heap, so V8 would keep the dead trees and traces beside them. */
 export function shrinkLargeHeap(): void {
-  if (!isHeapLarge()) return;
+  if (getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES) return;
   // The second collection returns the pages that the first has emptied.
   collectGarbage();
   collectGarbage();
@@ -57,18 +75,20 @@ const COLLECTED_SHARE = 0.88;
 const EXHAUSTION_POLL_MS = 10;
 let polledAt = 0;
 
-const readOldShare = (): number =>
+const readOldMb = (): number =>
   getHeapSpaceStatistics()
     .filter(({ space_name: name }) => !name.startsWith('new_'))
     .reduce((sum, space) => sum + space.space_used_size, 0) /
-  (HEAP_LIMIT_MB * 2 ** 20);
+  2 ** 20;
 
 /** True shortly before V8 would abort the process, which nothing can catch. One large allocation may still get there first. */
 export function isHeapExhausted(): boolean {
   const now = performance.now();
   if (now - polledAt < EXHAUSTION_POLL_MS) return false;
   polledAt = now;
-  if (readOldShare() < COLLECTED_SHARE) return false;
+  const oldMb = readOldMb();
+  limitGrowth(oldMb);
+  if (oldMb < COLLECTED_SHARE * HEAP_LIMIT_MB) return false;
   collectGarbage();
-  return readOldShare() > EXHAUSTED_SHARE;
+  return readOldMb() > EXHAUSTED_SHARE * HEAP_LIMIT_MB;
 }
