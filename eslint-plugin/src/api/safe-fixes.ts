@@ -34,20 +34,21 @@ export class SafeFixes {
   async apply(project: Host, files: readonly FileToFix[], choose: ChooseFix): Promise<AppliedRewrite[]> {
     const own = await listFindings(project, files);
     if (own.length === 0) return [];
-    const selected = new Set(files.map(({ path }) => path));
-    const callers = (await project.dependentsOf(own.map(({ path, cause }) => cause?.path ?? path)))
-      .filter((path) => !selected.has(path))
-      .map((path) => ({ path, explicit: false }));
-    const known = [...own, ...(await listFindings(project, callers))];
     const steps: AppliedRewrite[] = [];
+    let callers: Callers | undefined;
     const chooseSafe: ChooseFix = async (finding, summary) => {
       const fix = await choose(finding, summary);
-      return fix?.kind === 'safe' && !this.#takenBack.has(nameOf(finding, fix)) ? fix : null;
+      if (fix?.kind !== 'safe' || this.#takenBack.has(nameOf(finding, fix))) return null;
+      // Only a fix needs them, and no text has changed before the first one.
+      callers ??= await examineCallers(project, files, own);
+      return fix;
     };
     for (;;) {
       for await (const step of applyFixes(project, files, chooseSafe)) steps.push(step);
-      const [added] = omitKnown(await listFindings(project, [...files, ...callers]), known, steps);
-      if (!added || steps.length === 0) return steps;
+      if (!callers || steps.length === 0) return steps;
+      const known = [...own, ...callers.findings];
+      const [added] = omitKnown(await listFindings(project, [...files, ...callers.files]), known, steps);
+      if (!added) return steps;
       await this.#takeBack(project, added, known, steps);
     }
   }
@@ -75,6 +76,24 @@ export class SafeFixes {
       if (!remains || steps.length === 0) return void this.#takenBack.add(nameOf(step.finding, step.fix));
     }
   }
+}
+
+interface Callers {
+  readonly files: readonly FileToFix[];
+  readonly findings: readonly Finding[];
+}
+
+/** The unselected files whose results depend on a file with a finding. Finding them reads the imports of the whole repository. */
+async function examineCallers(
+  project: Host,
+  selected: readonly FileToFix[],
+  own: readonly Finding[],
+): Promise<Callers> {
+  const paths = new Set(selected.map(({ path }) => path));
+  const files = (await project.dependentsOf(own.map(({ path, cause }) => cause?.path ?? path)))
+    .filter((path) => !paths.has(path))
+    .map((path) => ({ path, explicit: false }));
+  return { files, findings: await listFindings(project, files) };
 }
 
 async function listFindings(project: Host, files: readonly FileToFix[]): Promise<Finding[]> {

@@ -2,6 +2,7 @@ import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
 import { projectForTest } from '../../support/project.ts';
 import { setUp } from '../../support/hosts/api.ts';
+import { recordWork } from '../../support/work.ts';
 import { manifest } from './fix-project.ts';
 
 const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
@@ -76,4 +77,25 @@ test('a fix that is taken back leaves the other safe fixes of its lock', async (
     },
   });
   expect(await findings('run.js')).toEqual([expect.stringContaining('nonAtomicExpiry')]);
+});
+
+test.each([
+  { isApplied: false, analysed: ['run.js'] },
+  { isApplied: true, analysed: ['run.js', 'user.js'] },
+])('analyses the importers of a file only if it gets a fix: %j', async ({ isApplied, analysed }) => {
+  const { project, at } = setUp({
+    'package.json': manifest(true),
+    'run.js': `${HEAD}export const BUSY = 'busy';\n${section('pack', "'1'")}`,
+    'user.js': `${HEAD}import { BUSY } from './run.js';\n${section('bill', 'BUSY')}`,
+  });
+  const work = await recordWork(() =>
+    project.applySafeFixes([{ path: at('run.js'), explicit: false }], {
+      async choose(finding) {
+        const fix = await project.planFix(finding);
+        return isApplied && fix.kind === 'safe' ? fix : null;
+      },
+    }),
+  );
+  const paths = work.filter(({ runs }) => runs > 0).map(({ path }) => path);
+  expect(new Set(paths)).toEqual(new Set(analysed.map((name) => at(name))));
 });
