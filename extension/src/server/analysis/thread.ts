@@ -4,6 +4,7 @@
  * file that it fixes restarts it at once. The thread polls a shared flag, which stops a task without losing the caches.
  */
 import { createHash } from 'node:crypto';
+import { enableCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Worker } from 'node:worker_threads';
@@ -18,6 +19,9 @@ const HEAP_MB = 512;
 /** Node 24 lets the young generation grow by another 100 MB, which makes the analysis no faster. */
 const YOUNG_GENERATION_MB = 24;
 const MAX_CRASHES = 2;
+
+/** Node keeps the compiled analyser and parsers between starts, in its temporary folder. A thread needs the variable to do so. */
+const { directory: COMPILE_CACHE } = enableCompileCache();
 
 /** All other tasks are plans. */
 const READING: ReadonlySet<keyof Tasks> = new Set([
@@ -187,6 +191,7 @@ export class AnalysisThread {
   #createWorker(): Worker {
     const worker = new Worker(join(__dirname, 'analysis.js'), {
       workerData: this.#interrupt,
+      env: { ...process.env, ...(COMPILE_CACHE && { NODE_COMPILE_CACHE: COMPILE_CACHE }) },
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
       stdout: true, // A library's output must not corrupt the protocol stream.
     });
