@@ -30,8 +30,8 @@ const IN_FLIGHT = [1, 64];
 
 const TARGETS = {
   commands: (id) => (id.startsWith('lockproof') ? { atMost: 2 } : null),
-  // The bundled and minified core has 61 KB. The limit catches a module that is imported with it by accident.
-  'import KB': (id) => (id.startsWith('lockproof') ? { atMost: 64 } : null),
+  // The bundled core, which is not minified, has 135 KB. The limit catches a module that is imported with it by accident.
+  'import KB': (id) => (id.startsWith('lockproof') ? { atMost: 140 } : null),
   'exit ms': (id) => (id.startsWith('lockproof') ? { atMost: 150 } : null),
   'token ns': (id) => (id === 'lockproof' ? { atMost: 250 } : null),
 };
