@@ -76,19 +76,28 @@ export function unref(timer: NodeJS.Timeout | number): void {
 /** Read at load, because Sinon and node:test replace the members of this module as well as the globals. */
 const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = builtin('node:timers') ?? {};
 
+/**
+ * Node keeps a list of timers for each delay. It drops an empty list at once if the last timer kept the process alive, and otherwise
+ * when the delay has passed. Rebuilding the list for each command costs more than its timer, so lists up to this delay are left.
+ */
+const LONGEST_REUSED_LIST_MS = 10_000;
+
 class SystemTimer implements Timer {
   readonly #handle: NodeJS.Timeout | number;
   readonly #isReal: boolean;
+  readonly #leavesList: boolean;
 
   constructor(ms: number, fn: () => void, options?: TimerOptions) {
     const start = options?.ignoresFakes ? realSetTimeout : undefined;
     this.#isReal = start !== undefined;
+    this.#leavesList = ms <= LONGEST_REUSED_LIST_MS;
     // Node rounds the start down to a whole millisecond, so a timer could fire early.
     this.#handle = (start ?? setTimeout)(fn, Math.min(Math.ceil(ms) + 1, LONGEST_TIMER_MS));
     if (!options?.awaited) unref(this.#handle);
   }
 
   stop(): void {
+    if (this.#leavesList) unref(this.#handle);
     if (this.#isReal) realClearTimeout?.(this.#handle);
     else clearTimeout(this.#handle);
   }
