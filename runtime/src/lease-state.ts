@@ -116,21 +116,31 @@ export class LeaseState {
     this.#signal?.abort(this.#abortReason);
   }
 
-  release(sendAs: SendAs): Promise<ReleaseResult> {
+  /** @param report turns the result into the caller's, without the cost of another promise */
+  release<T>(sendAs: SendAs, report: (result: ReleaseResult) => T): Promise<T> {
     const now = this.#clock.now();
     this.checkHeld(now);
-    if (this.#release) return this.#release;
-    if (this.#isLeftToExpire) return Promise.resolve({ outcome: { released: false, reason: 'unconfirmed' } });
-    return this.trackRelease(sendRelease(this.owned, { holdMs: this.#holdMs(now), sendAs }), now);
+    if (this.#release) return this.#release.then(report);
+    if (this.#isLeftToExpire)
+      return Promise.resolve<ReleaseResult>({ outcome: { released: false, reason: 'unconfirmed' } }).then(
+        report,
+      );
+    return this.trackRelease(sendRelease(this.owned, { holdMs: this.#holdMs(now), sendAs }), now, report);
   }
 
   /** Ends the lease with a release of all its keys, sent at `now`, and publishes the result. */
-  trackRelease(command: Promise<ReleaseResult>, now: number, byToken = false): Promise<ReleaseResult> {
+  trackRelease<T>(
+    command: Promise<ReleaseResult>,
+    now: number,
+    report: (result: ReleaseResult) => T,
+    byToken = false,
+  ): Promise<T> {
     const { key } = this.owned;
     const { ttlMs } = this.acquisition;
     const late = this.#loss !== null;
     const holdMs = this.#holdMs(now);
-    this.#release = command.then((result) => {
+    this.#release = command;
+    const reported = command.then((result) => {
       const roundTripMs = this.#clock.now() - now;
       const outcome = result.outcome.released ? 'released' : result.outcome.reason;
       this.#observe({ type: 'released', key, ttlMs, outcome, holdMs, roundTripMs, late });
@@ -144,10 +154,10 @@ export class LeaseState {
           holdMs: byToken ? null : holdMs,
           stalledMs: 0,
         });
-      return result;
+      return report(result);
     });
     this.end();
-    return this.#release;
+    return reported;
   }
 
   /** Ends the lease without a loss, and sends nothing. */

@@ -102,7 +102,7 @@ export class LockLease {
   /** @internal Use `releaseLease`. */
   releaseAs(sendAs: SendAs, throws: boolean): Promise<ReleaseOutcome> {
     if (this.#isBorrowed ? this.held : this.#state.deferRelease()) return Promise.resolve({ released: true });
-    return this.#state.release(sendAs).then((result) => reportRelease(this.#state.owned, result, throws));
+    return this.#state.release(sendAs, (result) => reportRelease(this.#state.owned, result, throws));
   }
 
   /**

@@ -47,6 +47,14 @@ export interface LockHolder {
   leftMs: number;
 }
 
+type OnBusy<Result> = (target: LockTarget, options: CheckedOptions) => Result;
+
+const throwBusy: OnBusy<never> = (target, { waitMs }) => {
+  throw new LockBusyError(target.key, waitMs, isHeldByCaller(target));
+};
+
+const toLease = (state: LeaseState): LockLease => new LockLease(state);
+
 export class Locks {
   /** @internal The build minifies names, and dependency injection shows this one. */
   static readonly name: string = 'Locks';
@@ -78,10 +86,8 @@ export class Locks {
    * @returns the lease, or null if someone else holds the lock
    * @throws LockUnavailableError if Redis refused or did not reply
    */
-  async tryAcquire(key: LockKeys, options?: OptionsInput): Promise<LockLease | null> {
-    const checked = checkOptions(this.#defaults, options, false);
-    const state = await this.#acquire(this.#resolveTarget(key, checked), checked);
-    return state && new LockLease(state);
+  tryAcquire(key: LockKeys, options?: OptionsInput): Promise<LockLease | null> {
+    return this.#acquireLease(key, options, () => null);
   }
 
   /**
@@ -89,9 +95,8 @@ export class Locks {
    *
    * @throws LockBusyError if someone else holds the lock
    */
-  async acquire(key: LockKeys, options?: OptionsInput): Promise<LockLease> {
-    const checked = checkOptions(this.#defaults, options, false);
-    return new LockLease(await this.#acquireOrThrow(this.#resolveTarget(key, checked), checked));
+  acquire(key: LockKeys, options?: OptionsInput): Promise<LockLease> {
+    return this.#acquireLease(key, options, throwBusy);
   }
 
   /**
@@ -113,10 +118,10 @@ export class Locks {
     if (hold) {
       this.#throwIfCancelled(target.key, checked.signal);
     } else {
-      const state = await this.#acquireOrThrow(target, checked);
+      const state = await this.#acquire(target, checked, (acquired) => acquired, throwBusy);
       // `close()` did not know yet that this lease is for work, and has stopped its renewal.
       if (this.#closed) {
-        void state.release('hash');
+        void state.release('hash', () => undefined);
         throw new LocksClosedError(target.key);
       }
       hold = { state, lease: new LockLease(state), isBorrowed: false };
@@ -221,13 +226,27 @@ export class Locks {
     return resolveTarget(this.#redis, checkKeys(key), options.fence);
   }
 
-  async #acquireOrThrow(target: LockTarget, options: CheckedOptions): Promise<LeaseState> {
-    const lease = await this.#acquire(target, options);
-    if (!lease) throw new LockBusyError(target.key, options.waitMs, isHeldByCaller(target));
-    return lease;
+  /** Not async, because each further promise on the way of a reply slows every acquire. */
+  #acquireLease<Busy>(
+    key: LockKeys,
+    options: OptionsInput | undefined,
+    onBusy: OnBusy<Busy>,
+  ): Promise<LockLease | Busy> {
+    try {
+      const checked = checkOptions(this.#defaults, options, false);
+      return this.#acquire(this.#resolveTarget(key, checked), checked, toLease, onBusy);
+    } catch (error) {
+      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- passed on as it is
+      return Promise.reject(error);
+    }
   }
 
-  async #acquire(target: LockTarget, options: CheckedOptions): Promise<LeaseState | null> {
+  async #acquire<Held, Busy>(
+    target: LockTarget,
+    options: CheckedOptions,
+    onAcquired: (state: LeaseState) => Held,
+    onBusy: OnBusy<Busy>,
+  ): Promise<Held | Busy> {
     const { clock } = this.#redis;
     const { key } = target;
     const { ttlMs, signal, waitMs } = options;
@@ -245,16 +264,16 @@ export class Locks {
         throw new LocksClosedError(key);
       }
       const attempts = wait?.attempts ?? 1;
-      if (!acquisition) {
-        this.#observe({ type: 'busy', key, waitMs: waitedMs(), attempts });
-        return null;
+      if (acquisition) {
+        this.#observe({ type: 'acquired', key, ttlMs, waitMs: acquisition.now - start, attempts });
+        return onAcquired(this.#startLease(acquisition));
       }
-      this.#observe({ type: 'acquired', key, ttlMs, waitMs: acquisition.now - start, attempts });
-      return this.#startLease(acquisition);
+      this.#observe({ type: 'busy', key, waitMs: waitedMs(), attempts });
     } catch (error) {
       this.#observe({ type: 'failed', key, waitMs: waitedMs(), error });
       throw error;
     }
+    return onBusy(target, options);
   }
 
   #startLease(acquisition: Acquisition): LeaseState {

@@ -153,7 +153,7 @@ async function releaseByToken(
     if (locks.length < lease.owned.locks.length) {
       lease.end();
     } else {
-      void lease.trackRelease(command, now, true);
+      void lease.trackRelease(command, now, () => undefined, true);
       isTracked = true;
     }
   }

@@ -14,6 +14,7 @@ import {
 } from 'lockproof';
 import { InMemoryRedis, VirtualClock } from 'lockproof/testing';
 import { createClient } from 'redis';
+import { createClient as createClient5 } from 'redis-5';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { hear } from '../support/hear.ts';
 import { ownRedis } from '../support/redis.ts';
@@ -134,7 +135,7 @@ test('a wrong option is named', () => {
 
 test("a SET that got another command's OK is found out by the next reply", async () => {
   hear('lost');
-  const client = await createClient({ url: server.url }).connect();
+  const client = await createClient5({ url: server.url }).connect();
   onTestFinished(() => {
     client.destroy();
   });
@@ -143,6 +144,20 @@ test("a SET that got another command's OK is found out by the next reply", async
   const lease = keepLease('mine', 'stray');
   await until('the lease has ended', () => lease?.held === false);
   expect(lease?.signal.reason).toMatchObject({ reason: 'taken' });
+});
+
+test('a client that cannot mix up replies gets no command to confirm its SET', async () => {
+  const client = await createClient({ url: server.url }).connect();
+  onTestFinished(() => {
+    client.destroy();
+  });
+  trackLease(client, 'trusted', 'mine', 1_800_000);
+  await client.pSetEx('trusted', 1_800_000, 'mine');
+  const send = vi.spyOn(Reflect.get(client, '_self') as typeof client, 'sendCommand');
+  const lease = keepLease('mine', 'trusted');
+  await client.ping();
+  expect(send.mock.calls.map(([[name]]) => name)).toEqual(['PING']);
+  expect(await lease?.release()).toEqual({ released: true });
 });
 
 test('a lease that is left to expire does not keep its request in memory', async () => {

@@ -34,7 +34,7 @@ interface Connection {
   readonly isCluster?: boolean | undefined;
   /** The key prefix and the topology are unknown, so no waiting key can be placed in the lock's slot. */
   readonly isOpaque?: boolean;
-  /** @internal After a reconnect, the client may give a command the reply of another. */
+  /** @internal The client is known to be able to give a command the reply of another, or it is hidden. */
   readonly mixesReplies?: boolean;
   /** @internal `connection` shows the resends of the library, in every topology. */
   readonly showsResends?: boolean;
@@ -58,13 +58,17 @@ export interface ClientAdapter extends Connection {
     args: readonly ScriptArgument[],
     script: Script,
   ): Promise<unknown>;
-  /** @internal Only if `eval` differs from the application's own EVAL, for example by resending. */
+  /** @internal Only if `eval` differs from the application's own EVAL. */
   evalOnce?: SendScript;
+  /** @internal For a client that resends nothing itself: repeats a command after its `error`, or returns null if that would not help. */
+  readonly resend?: (error: unknown, send: () => Promise<unknown>) => Promise<unknown> | null;
   /** @internal For a client that may stay on a former primary: resolves to the reply of the current one, and may send twice for that. */
   readonly onPrimary?: (send: () => Promise<unknown>) => Promise<unknown>;
   evalSha?: SendScript | undefined;
   /** @internal True while a wrapper is in the way. It may rename keys in EVAL alone, so it gets no EVALSHA, and it may resend commands. */
   isWrapped?(): boolean;
+  /** @internal The library's source is known to give each reply to its own command, so scripts need no command id. */
+  readonly matchesReplies?: boolean;
   /** The client sends straight to one server, so `connection` shows every resend and a release needs no receipt. */
   readonly isDirect?: boolean;
   /** A mock runs no Lua, and replies without the command's id. The first reply with an id clears this. */
@@ -95,7 +99,7 @@ type SendScript = (
   args: readonly ScriptArgument[],
 ) => Promise<unknown>;
 
-export type Scripting = Record<'eval' | 'evalSha', SendScript>;
+type Scripting = Record<'eval' | 'evalSha', SendScript>;
 
 /** Runs scripts on a client that takes whole commands. */
 export function byCommand(send: (command: string, args: ScriptArgument[]) => Promise<unknown>): Scripting {

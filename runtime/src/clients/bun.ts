@@ -1,7 +1,7 @@
 /** Bun's built-in client. Every version has `send`. */
 import { systemClock } from '../clock.ts';
 import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.ts';
-import { withResend } from './resend.ts';
+import { resendOnce } from './resend.ts';
 import { detectStandIn } from './stand-ins.ts';
 
 /** The methods that identify this client. */
@@ -25,6 +25,7 @@ export function bun(client: BunClient): ClientAdapter {
     isClosed: () => false,
     ...detectStandIn(client, ['send'], 'bufferedAmount'),
     mixesReplies: true,
-    ...withResend(byCommand((command, args) => callable.send(command, args))),
+    ...byCommand((command, args) => callable.send(command, args)),
+    ...resendOnce(),
   };
 }

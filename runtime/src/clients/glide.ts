@@ -1,7 +1,7 @@
 /** valkey-glide 2, single and cluster. It routes a script by its first key, and rejects when the connection is lost. */
 import { systemClock } from '../clock.ts';
 import { byCommand, type ClientAdapter, type ScriptArgument } from './adapter.ts';
-import { withResend } from './resend.ts';
+import { resendOnce } from './resend.ts';
 import { detectStandIn } from './stand-ins.ts';
 
 /** The methods that identify this client. */
@@ -28,6 +28,7 @@ export function glide(client: GlideClient): ClientAdapter {
     // The library converts the arguments of all commands alike.
     toArgument: (token) => token ?? (token === null ? 'null' : 'undefined'),
     ...detectStandIn(client, ['customCommand'], 'configRewrite'),
-    ...withResend(byCommand((command, args) => callable.customCommand([command, ...args]))),
+    ...byCommand((command, args) => callable.customCommand([command, ...args])),
+    ...resendOnce(),
   };
 }

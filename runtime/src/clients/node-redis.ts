@@ -2,7 +2,7 @@
 import { systemClock } from '../clock.ts';
 import { builtin } from '../node.ts';
 import type { ClientAdapter, ScriptArgument } from './adapter.ts';
-import { withResend } from './resend.ts';
+import { resendOnce } from './resend.ts';
 import { detectStandIn } from './stand-ins.ts';
 
 /** The methods that the runtime calls. */
@@ -38,6 +38,8 @@ interface Callable extends Partial<SingleClient> {
   /** Present only on a Cluster client. */
   masters?: object[];
   nodeClient?(node: object | undefined): SingleClient | Promise<SingleClient>;
+  /** Present on the single clients of version 6.4 and later, which drop a connection whose replies are out of step. */
+  _resetDesyncedConnection?: unknown;
   /** Present only in version 4. */
   commandsExecutor?: unknown;
   eval(script: string | Buffer, call: Call): Promise<unknown>;
@@ -59,30 +61,36 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
   const failover = callable._mgr;
   const isCluster = callable.nodeClient !== undefined;
   const needsRoute = isCluster && callable.commandsExecutor !== undefined;
+  // Version 5 can write a command to a dead socket, and give it a reply of the next handshake. Up to 6.3, a listener that throws
+  // makes the client skip the replies that came with its message.
+  const matchesReplies = callable._resetDesyncedConnection !== undefined;
   const sendBy =
     (method: 'eval' | 'evalSha') =>
     (script: string, keys: readonly string[], args: readonly ScriptArgument[]) =>
       callable[method](needsRoute ? carryKeys(script, keys) : script, { keys, arguments: args });
-  return {
+  const readPrefix = (): string => String((failover?.active ?? callable)._self?._keyPrefix ?? '');
+  const adapter: ClientAdapter = {
     library: 'node-redis',
     clock: systemClock,
-    // Each database of a failover client has its own options.
-    get keyPrefix() {
-      return String((failover?.active ?? callable)._self?._keyPrefix ?? '');
-    },
+    keyPrefix: readPrefix(),
     leaseRefusal: failover && FAILOVER_REFUSAL,
     isClosed: () => callable.isOpen === false,
-    ...withResend({ eval: sendBy('eval'), evalSha: sendBy('evalSha') }),
+    eval: sendBy('eval'),
+    evalSha: sendBy('evalSha'),
+    ...resendOnce(),
     ...detectStandIn(client, ['eval', 'evalSha'], 'GEOSEARCHSTORE'),
     // Only a single client has `unref`, and only a pool `totalClients`.
     isDirect: callable.unref !== undefined || 'totalClients' in client,
     isCluster,
-    mixesReplies: true,
+    matchesReplies,
+    mixesReplies: !matchesReplies,
     toArgument: toNodeRedisArgument,
     maxPending: callable.options?.commandsQueueMaxLength,
     // A pool and a sentinel can't be duplicated.
     ...((callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),
   };
+  // Each database of a failover client has its own options. Other clients get no getter, which slows every read of the adapter.
+  return failover ? Object.defineProperty(adapter, 'keyPrefix', { get: readPrefix }) : adapter;
 }
 
 /**

@@ -26,13 +26,18 @@ const requireOwnership = (layout: KeyLayout, isForeign?: string): string => `
   ${checkOwnership(layout, isForeign)}
   if status ~= 1 then return status end`;
 
+/** ACQUIRE for one lock without a queue or a fence. It is sent as text, and Redis hashes every byte of that each time. */
+const ACQUIRE_ALONE =
+  "return(redis.call('set', KEYS[1],ARGV[1],'NX','PX',ARGV[2])or redis.call('get', KEYS[1])==ARGV[1]and redis.call('set', KEYS[1],ARGV[1],'PX',ARGV[2]))and 1 or 0";
+
 /**
  * Returns the fencing token (1 without a fence), or `-(index + count * urgency)` for the 0-based index of a busy lock.
  * With queues, ARGV[3] is the client's channel, ARGV[4] its `WaitMode`, ARGV[5] the milliseconds waited so far, and ARGV[6] may be
  * `ONLY_JOINS`.
  */
 export const ACQUIRE = defineScript('acquire', (layout) => {
-  const { count, hasQueues } = layout;
+  const { count, hasQueues, hasFences } = layout;
+  if (count === 1 && !hasQueues && !hasFences) return ACQUIRE_ALONE;
   const returnIfBusy = (keys: LuaKeys): string => `
     local holder = redis.call('get', ${keys.lock})
     if holder and holder ~= ARGV[1] ${when(hasQueues, 'and holder ~= ARGV[3]')} then
@@ -80,18 +85,18 @@ const RELEASE_OWN_TOKEN =
   "local v=redis.call('get',KEYS[1])if v and v~=ARGV[1]then return 0 end return redis.call('del',KEYS[1])<1 and-1 or 1";
 
 /** It grants nothing, so it needs no command id, and applications' tests can expect the token as its only argument. */
-export const RELEASE_FOREIGN = defineScript('release', () => RELEASE_OWN_TOKEN, { echoesId: false });
+export const RELEASE_FOREIGN = defineScript('release', () => RELEASE_OWN_TOKEN, { echo: 'never' });
 export const RELEASE_FOREIGN_WITH_RECEIPT = defineScript(
   'release',
   (layout) => withReceipt(RELEASE_OWN_TOKEN, layout),
-  { echoesId: false },
+  { echo: 'never' },
 );
 
 /** ARGV[1] identifies the receipt. Returns 0 if the server refuses that key. */
 export const DROP_RECEIPT = defineScript(
   'dropReceipt',
   (layout) => `return type(redis.pcall('del', ${receiptKey('ARGV[1]', layout, 1)})) == 'number' and 1 or 0`,
-  { echoesId: false },
+  { echo: 'never' },
 );
 
 /** Extends the TTL and never shortens it. With fence keys, returns a new fencing token. */
@@ -150,6 +155,7 @@ export const LEAVE = defineScript('leave', (layout) => {
 export const INSPECT = defineScript(
   'inspect',
   () => `return '${VALUE_MARK}' .. (redis.call('get', KEYS[1]) or ''), redis.call('pttl', KEYS[1])`,
+  { echo: 'always' },
 );
 
 /** Returns a new fencing token. The fence hashes are passed in place of the locks. */

@@ -1,7 +1,8 @@
 /**
- * Reads the replies of scripts. After a reconnect, a client can give a command the reply of another: node-redis 5 that of its
- * handshake, Bun that of any pending command. So each command carries an id, and only a reply with that id counts.
+ * Reads the replies of scripts. Some clients can give a command the reply of another, such as Bun and node-redis before 6.4. So unless
+ * the client is known to match them, each command carries an id, and only a reply with that id counts.
  */
+import { toRedisString } from '../arguments.ts';
 import type { ClientAdapter } from '../clients/adapter.ts';
 import { newToken } from '../token.ts';
 
@@ -26,13 +27,18 @@ export const treatsAsMock = (redis: ClientAdapter): boolean =>
 
 /** Returns the script's result, as a list if it has two values. Throws if the reply belongs to another command. */
 export function verifyReply(redis: ClientAdapter, id: string, reply: unknown): unknown {
-  if (Array.isArray(reply) && String(reply[0]) === id) {
+  const isList = Array.isArray(reply);
+  if (isId(isList ? reply[0] : reply, id)) {
     redis.mayBeMock = false;
+    if (!isList) return 1;
     return reply.length > 2 ? reply.slice(1) : reply[1];
   }
   if (treatsAsMock(redis)) return reply;
   throw explainWrongReply(reply);
 }
+
+/** A client may return strings as buffers. */
+const isId = (value: unknown, id: string): boolean => value === id || toRedisString(value) === id;
 
 /** Clients return integers as numbers, strings or buffers. */
 export function parseInteger(reply: unknown): number {

@@ -47,64 +47,76 @@ export function runScript(
       runScript({ redis: node, locks, queues, fences, receipts }, template, args, how).then(parseInteger),
     ).catch(recover);
   }
+  const isWrapped = redis.isWrapped?.() === true;
   const script = template({
     count: locks.length,
     hasQueues: queues.length > 0,
     hasFences: fences.length > 0,
     hasReceipt: receipts.length > 0,
+    trustsReplies: redis.matchesReplies === true && !isWrapped,
   });
   const keys =
     queues.length + fences.length + receipts.length === 0
       ? locks
       : [...locks, ...queues, ...fences, ...receipts];
   const id = script.echoesId ? newCommandId() : null;
-  const argv = id ? [...args, id] : args;
   const verify = id ? (reply: unknown): unknown => verifyReply(redis, id, reply) : null;
   // The server may lack the script, and a second round trip would wait behind the caller's next command, such as QUIT or BLPOP.
   const isFirstUse = isRelease && markFirstUse(redis, script);
-  const how = isFirstUse ? asText(sendAs) : sendAs;
+  const command: Command = {
+    redis,
+    script,
+    keys,
+    args: id ? [...args, id] : args,
+    sendAs: isFirstUse || isWrapped ? asText(sendAs) : sendAs,
+  };
   if (redis.onPrimary && CONFIRMING.includes(script.name))
-    return redis.onPrimary(() => send(redis, script, keys, argv, how, null)).then(verify, recover);
-  return send(redis, script, keys, argv, how, verify, recover);
+    return redis.onPrimary(() => send(command, null)).then(verify, recover);
+  return send(command, verify, recover);
 }
 
 /** The scripts whose reply lets the caller work. */
 const CONFIRMING: readonly ScriptName[] = ['acquire', 'renew', 'rotate'];
 
+interface Command {
+  redis: ClientAdapter;
+  script: Script;
+  keys: readonly string[];
+  args: readonly ScriptArgument[];
+  sendAs: SendAs;
+}
+
+/** All failures share one handler, because each further promise on the way of a reply slows every command. */
 function send(
-  redis: ClientAdapter,
-  script: Script,
-  keys: readonly string[],
-  args: readonly ScriptArgument[],
-  sendAs: SendAs,
+  command: Command,
   verify: ((reply: unknown) => unknown) | null,
   recover?: (error: unknown) => Promise<unknown>,
 ): Promise<unknown> {
-  if (sendAs !== 'hash' || script.sha === null || !redis.evalSha || redis.isWrapped?.()) {
-    return sendText(redis, script, keys, args, sendAs).then(verify, recover);
-  }
-  // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.
-  return redis.evalSha(script.sha, keys, args).then(verify, (error: unknown) => {
-    if (kindOf(error) === 'noScript')
-      return sendText(redis, script, keys, args, sendAs).then(verify, recover);
-    redactCommand(error);
-    if (recover) return recover(error);
-    throw error;
+  return callClient(command).then(verify, (firstError: unknown) => {
+    const { redis, sendAs } = command;
+    const fail = (error: unknown): Promise<unknown> => {
+      // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.
+      if (sendAs === 'hash' && kindOf(error) === 'noScript')
+        return send({ ...command, sendAs: 'text' }, verify, recover);
+      redactCommand(error, sendAs === 'once');
+      if (recover) return recover(error);
+      throw error;
+    };
+    const resent = sendAs === 'once' ? null : redis.resend?.(firstError, () => callClient(command));
+    return resent ? resent.then(verify, fail) : fail(firstError);
   });
 }
 
-async function sendText(
-  redis: ClientAdapter,
-  script: Script,
-  keys: readonly string[],
-  args: readonly ScriptArgument[],
-  sendAs: SendAs,
-): Promise<unknown> {
+/** A mock or a wrapper may throw, or return something other than a promise. */
+function callClient({ redis, script, keys, args, sendAs }: Command): Promise<unknown> {
   try {
-    if (sendAs === 'once' && redis.evalOnce) return await redis.evalOnce(script.text, keys, args);
-    return await redis.eval(script.text, keys, args, script);
+    if (sendAs === 'hash' && script.sha !== null && redis.evalSha)
+      return redis.evalSha(script.sha, keys, args);
+    if (sendAs === 'once' && redis.evalOnce) return Promise.resolve(redis.evalOnce(script.text, keys, args));
+    return Promise.resolve(redis.eval(script.text, keys, args, script));
   } catch (error) {
-    throw redactCommand(error, sendAs === 'once');
+    // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- the client's own error is passed on
+    return Promise.reject(error);
   }
 }
 

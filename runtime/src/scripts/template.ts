@@ -12,6 +12,11 @@ export interface KeyLayout {
   readonly hasReceipt?: boolean;
 }
 
+interface ScriptVariant extends KeyLayout {
+  /** The client gives each reply to its own command. */
+  readonly trustsReplies?: boolean;
+}
+
 export type ScriptName =
   | 'acquire'
   | 'release'
@@ -28,32 +33,36 @@ export interface Script {
   readonly name: ScriptName;
   readonly layout: KeyLayout;
   readonly text: string;
-  /** Its last argument is a command id, and its reply is a list that starts with that id. */
+  /** Its last argument is a command id, and its reply is that id or a list that starts with it. */
   readonly echoesId: boolean;
   /** Null without `node:crypto`; the text is then sent each time. */
   readonly sha: string | null;
 }
 
 export interface ScriptTemplate {
-  (layout: KeyLayout): Script;
+  (variant: ScriptVariant): Script;
   readonly scriptName: ScriptName;
 }
 
-/** `body` returns one or two values, or an error as a table. */
-const echoId = (body: string): string => `
-  local result, detail = (function() ${body} end)()
-  if type(result) == 'table' then return result end
-  return { ARGV[#ARGV], result, detail }`;
+/**
+ * `body` returns one or two values, or an error as a table. The id alone stands for the usual result, 1, because a list costs Redis
+ * about as much as the rest of the script. The text is terse because an acquire sends it each time.
+ */
+const echoId = (body: string): string =>
+  `local r,d=(function() ${body} end)()local id=ARGV[#ARGV]return r==1 and id or type(r)=='table'and r or{id,r,d}`;
 
+/** @param echo when the reply carries the command's id. A script with two results needs `always`, which puts them in a list */
 export function defineScript(
   name: ScriptName,
   emit: (layout: KeyLayout) => string,
-  { echoesId = true } = {},
+  { echo = 'unlessTrusted' }: { echo?: 'always' | 'unlessTrusted' | 'never' } = {},
 ): ScriptTemplate {
   const scripts = new Map<number, Script>();
-  const template = (layout: KeyLayout): Script => {
+  const template = (layout: ScriptVariant): Script => {
+    const echoesId = echo === 'always' || (echo === 'unlessTrusted' && !layout.trustsReplies);
     const id =
-      layout.count * 8 +
+      layout.count * 16 +
+      (echoesId ? 8 : 0) +
       (layout.hasReceipt ? 4 : 0) +
       (layout.hasQueues ? 2 : 0) +
       (layout.hasFences ? 1 : 0);

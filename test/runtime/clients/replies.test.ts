@@ -2,6 +2,7 @@
 import { Redis } from 'ioredis';
 import { createLocks, releaseLease, renewLease, type SingleClient } from 'lockproof';
 import { createClient } from 'redis';
+import { createClient as createClient5 } from 'redis-5';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ownRedis } from '../../support/redis.ts';
 import { until } from '../../support/until.ts';
@@ -39,6 +40,73 @@ test('the reply to an earlier renewal of the same lease confirms no later one', 
   await lease.renew();
   send.mockReturnValue(send.mock.results.at(-1)?.value);
   await expect(lease.renew()).rejects.toThrow(/mixed up replies/);
+});
+
+describe('node-redis', () => {
+  /** The object that users hold sends its commands through another. */
+  const spyOnCommands = (client: object) =>
+    vi.spyOn(
+      Reflect.get(client, '_self') as { sendCommand(command: string[]): Promise<unknown> },
+      'sendCommand',
+    );
+
+  async function open<Client extends { connect(): Promise<unknown>; destroy(): void }>(
+    client: Client,
+  ): Promise<Client> {
+    await client.connect();
+    onTestFinished(() => {
+      client.destroy();
+    });
+    return client;
+  }
+
+  test.each([
+    ['version 5', () => open(createClient5({ url: server.url }))],
+    [
+      'a client without the repair of version 6.4',
+      async () =>
+        Object.assign(await open(createClient({ url: server.url })), { _resetDesyncedConnection: undefined }),
+    ],
+    [
+      'a wrapper of version 6.4',
+      async () => {
+        const client = await open(createClient({ url: server.url }));
+        return Object.assign(client, { eval: client.eval.bind(client) });
+      },
+    ],
+  ])('%s takes a stray 1 for no grant', async (_name, connectClient) => {
+    const client: SingleClient = await connectClient();
+    spyOnCommands(client).mockResolvedValue(1);
+    await expect(createLocks(client, TTL).tryAcquire('a')).rejects.toThrow(/mixed up replies/);
+  });
+
+  test('version 6.4 gets no command id', async () => {
+    const client = await open(createClient({ url: server.url }));
+    const send = spyOnCommands(client);
+    const lease = await createLocks(client, TTL).acquire('a');
+    expect(await lease.release()).toEqual({ released: true });
+    expect(send.mock.calls.map(([command]) => command.at(-1))).toEqual([
+      '600000',
+      expect.not.stringMatching(/^~#/),
+    ]);
+  });
+
+  test('version 6.4 keeps its replies in order after a listener has thrown', async () => {
+    const client = await open(createClient({ url: server.url, RESP: 3 }).on('error', () => undefined));
+    await client.subscribe('news', () => {
+      throw new Error('a faulty listener');
+    });
+    await redis.set('a', 'another holder');
+    const locks = createLocks(client, TTL);
+    const replies = [client.publish('news', 'text'), locks.tryAcquire('a'), client.incr('count')];
+    expect(await Promise.all(replies)).toEqual([1, null, 1]);
+  });
+
+  test('version 6.4 takes a script that an open MULTI has queued for no grant', async () => {
+    const client = await open(createClient({ url: server.url }));
+    await client.sendCommand(['MULTI']);
+    await expect(createLocks(client, TTL).tryAcquire('a')).rejects.toThrow(/MULTI/);
+  });
 });
 
 test('a mock may reply with a bare 1, and gets one call for a release by token', async () => {
