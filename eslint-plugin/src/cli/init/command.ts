@@ -11,7 +11,6 @@ import type { Session } from '../check/progress.ts';
 import { hasFailed } from '../check/result.ts';
 import { runCheck } from '../check/run.ts';
 import { countSafeFixes } from '../check/shown-fixes.ts';
-import { tuneV8 } from '../check/v8.ts';
 import { defineCommand, type Call } from '../command.ts';
 import { EXIT, limitArguments, Problem } from '../shared/command.ts';
 import { usesLockproof } from '../eslint-levels.ts';
@@ -57,7 +56,6 @@ export const command = defineCommand(FLAGS, async (call) => {
   // The check would load a configuration that uses Lockproof, and fail on a broken one.
   const hasSkippedSettings = problem !== null && usesLockproof(plan.path);
   const options = readOptions([], { 'no-eslint-config': hasSkippedSettings }, texts);
-  tuneV8();
   const run = await runCheck({ ...call, options });
   // Neither findings nor a project without code are a failure of the set-up.
   const isChecked = !hasFailed(run.result);
