@@ -220,3 +220,24 @@ export class Berth {
   }).findings('berth.js');
   expect(findings.filter((finding) => finding.endsWith('droppedRenewal'))).toEqual(['18 droppedRenewal']);
 });
+
+test.each([
+  ['SET', "(await redis.set('mail:leader', id, 'EX', 30)) === 'OK'"],
+  ['EXPIRE', "await redis.expire('mail:leader', 30)"],
+])('a read of the leader in front of its tested %s is no ignored owner check', async (_, renews) => {
+  const findings = await setUp({
+    'elector.js': `${START}const id = crypto.randomUUID();
+let isLeader = false;
+const readLeader = () => redis.get('mail:leader');
+async function tick() {
+  const leader = await readLeader();
+  if (isLeader) {
+    if (!(${renews})) isLeader = false;
+  } else if (!leader && (await redis.set('mail:leader', id, 'EX', 30, 'NX'))) isLeader = true;
+}
+export const start = () => setInterval(tick, 5000);
+export const leads = () => isLeader;`,
+  }).findings('elector.js');
+  expect(findings.join()).toContain('blindRenew');
+  expect(findings.join()).not.toContain('droppedRenewal');
+});

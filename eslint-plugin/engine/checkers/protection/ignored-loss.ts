@@ -53,7 +53,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     if (!hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState)) continue;
     if (!isGuarded && !isPlainRenewal(use, lock)) continue;
     // A plain renewal learns of a loss from the GET in front of it, or else only if the key is gone.
-    const check = isGuarded ? undefined : findOwnerCheck(use.command, lock);
+    const check = isGuarded ? undefined : findGuardingCheck(use.command, lock);
     const command = check ?? use.command;
     const when = isGuarded || check ? 'reportedLost' : 'expiredAndFreed';
     const renews = hasEffect(use, 'extend') && !isCountedRelease(command, traces);
@@ -143,6 +143,7 @@ function isPlainRenewal(use: KeyUse, lock: KeyContext): boolean {
   const { baselineTrace, keyState, lifetime } = lock;
   const { command } = use;
   if (lifetime === 'hold' || baselineTrace.context.hasThreads || isAcquiredElsewhere(keyState)) return false;
+  if (command.ownerChecks.length > 0) return false;
   const isExpire = commandSpec(command.name)?.kind === 'expire';
   // With an option such as GT, a reply of 0 does not mean that the key is gone.
   const hasCondition = isExpire && command.args.length > 2;
@@ -240,6 +241,13 @@ const findOwnerCheck = (renewal: Command, { baselineTrace, keyState }: KeyContex
       (read) =>
         readsValue(read) && readsKey(read, keyState) && enclosingHandler(read) === enclosingHandler(renewal),
     );
+
+/** A read after which the renewal is sent whoever holds the key only informs, as one that fetches the leader's name. */
+function findGuardingCheck(renewal: Command, lock: KeyContext): Command | undefined {
+  const check = findOwnerCheck(renewal, lock);
+  const lost = check && lock.replay({ interleaving: { at: check.number, when: 'reportedLost' } });
+  return lost?.commands[renewal.number]?.site === renewal.site ? undefined : check;
+}
 
 /** True for `if (await isOwner()) renew(); else stepDown();`. The read in front of the next renewal finds a loss that this one drops. */
 function isNoticedByOwnerCheck(renewal: Command, lock: KeyContext): boolean {
