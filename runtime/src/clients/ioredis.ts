@@ -82,7 +82,11 @@ export function ioredis(client: IoredisClient): ClientAdapter {
     ...standIn,
     mayBeMock: !connector && !connectionPool,
     isMock: () => shaScripts !== undefined || standIn.isMock(),
-    eval: (script, keys, args) => callable.eval(script, keys.length, ...keys, ...args),
+    eval(text, keys, args, script) {
+      // Other scripts that go as text may stand for the application's own command, which the library would write at once.
+      if (script.name === 'acquire' && !standIn.isWrapped()) joinBatch();
+      return callable.eval(text, keys.length, ...keys, ...args);
+    },
     evalSha,
     toArgument: toIoredisArgument,
     isCluster: callable.isCluster === true,
