@@ -1,7 +1,7 @@
 /** Finds the tests that a fix would break: those that expect the old commands or value, and fake clients without EVAL. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { pointAt } from '../../project/key-search/mentions.ts';
-import { defineValueSearch, findSpeltExpectation } from '../../project/key-search/value-tests.ts';
+import { findTestsThatSpellValue } from '../../project/key-search/value-tests.ts';
 import type { Caveat } from '../draft/index.ts';
 import type { Source } from './dialect.ts';
 import { isLiteral } from './nodes.ts';
@@ -21,13 +21,11 @@ const MOCKS_CLIENT = defineFact(
   (text: string) => EXPECTS_DELETE.test(text) || lacksEval(text),
 );
 
-const findTestsOfValue = defineValueSearch('tests that spell a value', findSpeltExpectation);
-
 /** @param replaced the values that the fix no longer stores */
 export function listTestCaveats(source: Source, replaced: readonly Syntax[]): Caveat[] {
   const pattern = source.lock.acquire?.pattern ?? '';
   const values = replaced.filter(isLiteral).map(({ text }) => text.replaceAll(/^b?["']|["']$/g, ''));
-  const tests = values.flatMap((value) => findTestsOfValue(source.file, pattern, value));
+  const tests = values.flatMap((value) => findTestsThatSpellValue(source.file, pattern, value));
   return [...listMocks(source), ...tests.map((at): Caveat => ({ change: 'testExpectsValue', at }))];
 }
 

@@ -44,6 +44,9 @@ function listRelatedTests(project: Sources, own: string, pattern: string, value:
 export const findSpeltExpectation: ExpectationFinder = (project, test, _pattern, value) =>
   pointAt(test, project.textOf(test)?.search(spellExpectation(value)) ?? -1);
 
+/** For the previews. It is defined here because the editor loads them as a bundle of their own, in which no stored function is found. */
+export const findTestsThatSpellValue = defineValueSearch('tests that spell a value', findSpeltExpectation);
+
 function spellExpectation(value: string): RegExp {
   const quoted = `['"\`]${RegExp.escape(value)}['"\`]`;
   const spellings = [
