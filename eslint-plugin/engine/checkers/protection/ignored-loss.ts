@@ -138,12 +138,17 @@ export function checkIgnoredLoss(lock: KeyContext): void {
   }
 }
 
-/** True for an EXPIRE or a SET during the work of a section or a leader. If its reply is ignored, a fix that makes it compare the token does not change that. */
+/** True for an EXPIRE or a SET during the work of a section, or on a timer that the acquiring call starts. If its reply is ignored, a fix that makes it compare the token does not change that. */
 function isPlainRenewal(use: KeyUse, lock: KeyContext): boolean {
   const { baselineTrace, keyState, lifetime } = lock;
   const { command } = use;
   if (lifetime === 'hold' || baselineTrace.context.hasThreads || isAcquiredElsewhere(keyState)) return false;
   if (command.ownerChecks.length > 0) return false;
+  // The repair of a leader's blind renewal makes it step down. A call that acquires and starts a timer may have no state for that.
+  const isOnTimerOfAcquire = callStack(command).some(
+    ({ background, caller }) => background && !!caller && callStack(keyState.acquire).includes(caller),
+  );
+  if (lifetime === 'leadership' && !isOnTimerOfAcquire) return false;
   const isExpire = commandSpec(command.name)?.kind === 'expire';
   // With an option such as GT, a reply of 0 does not mean that the key is gone.
   const hasCondition = isExpire && command.args.length > 2;
