@@ -16,7 +16,7 @@ const PUBLIC_WORDS = `
   exception exit fmt github hex init isinstance java kwargs lang len make millis millisecond minute nano org panic recover resource
   script setup sprintf staticmethod str strconv sync thread threading ticker unix util uuid aenter aexit
   absent aioredis bucket cache conn core ctx django gomodule jedis lettuce ops params pool redigo redisson redsync rueidis setnx
-  springframework strict template val`;
+  springframework strict template val cooldown define duplicate evalsha hostname min pid`;
 
 const ESCAPE = String.raw`\\(?:u\{?[\da-fA-F]+\}?|x[\da-fA-F]{2}|.)`;
 /** Splits `orderLock` and `ORDER_LOCK` into words. */
