@@ -70,7 +70,7 @@ reportsEach({
 }
 export async function inspect(id) { const job = await db.find(id); if (Date.now() - job.startedAt > 60000) ${DEL} }`,
     },
-    ['blindRenew'],
+    ['blindRenew', 'droppedRenewal'],
   ],
 });
 
