@@ -20,8 +20,6 @@ interface Mention {
   readonly pattern: string;
   /** True if the `*` is written out, as for KEYS and SCAN. */
   readonly isGlob: boolean;
-  /** True if a GET starts before it on its line. */
-  readonly isInGet: boolean;
   /** Of the word in the text. */
   readonly offset: number;
 }
@@ -50,7 +48,6 @@ export function listMentions(text: string, word: string): Mention[] {
     return [...new Set(strings)].map((string) => ({
       pattern: detach(string.replaceAll(HOLE, '*').replaceAll(/\*+/g, '*')),
       isGlob: string.includes('*'),
-      isInGet: isInGet(text, offset),
       offset,
     }));
   });
@@ -162,6 +159,7 @@ const LISTS_KEYS = /\b(?:keys|scan\w*)\(/i;
 
 const lineStartOf = (text: string, offset: number): number => text.lastIndexOf('\n', offset) + 1;
 
+/** True if a GET starts before the offset on its line. */
 const isInGet = (text: string, offset: number): boolean =>
   GET.test(text.slice(lineStartOf(text, offset), offset));
 
@@ -181,13 +179,14 @@ export const findTextReaders = (file: SourceFile, pattern: string): Span[] => [
       ...findMentions(file, word, false),
       ...(isScript(file.path) ? [] : findMentions(file, word, true)),
     ].flatMap(({ path, mentions }) => {
-      const isRead = ({ pattern: other, isGlob, isInGet, offset }: Mention): boolean =>
+      const text = tracked(() => file.project.textOf(path) ?? '');
+      const isRead = ({ pattern: other, isGlob, offset }: Mention): boolean =>
         isGlob
-          ? isListedBy(pattern, other) && listsThenGets(file.project.textOf(path) ?? '', offset)
-          : isInGet &&
-            (covers(pattern, other) ||
+          ? isListedBy(pattern, other) && listsThenGets(text(), offset)
+          : (covers(pattern, other) ||
               mayOverlap(pattern, other) ||
-              (word === wordsOf(pattern).at(-1) && isListedBy(pattern, other)));
+              (word === wordsOf(pattern).at(-1) && isListedBy(pattern, other))) &&
+            isInGet(text(), offset);
       return mentions.filter(isRead).flatMap(({ offset }) => pointAt(path, offset));
     }),
   ),
