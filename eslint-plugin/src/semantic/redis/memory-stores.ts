@@ -4,7 +4,7 @@ import { commandSpec } from 'lockproof-engine/commands';
 import { isFunction, isOfType } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../support/types.ts';
 import { qualifiedNameOf, resultOfBuiltIn } from '../effects/built-ins.ts';
-import { isLogCall } from '../effects/logging.ts';
+import { isLogCall, isNamedAsLog } from '../effects/logging.ts';
 import { DISPATCH, IMPLEMENTERS, RECEIVERS, type Reach } from '../reach.ts';
 import { recursive } from '../recursive.ts';
 import { select, valuesOf, type Definition } from '../resolution/definitions.ts';
@@ -56,8 +56,16 @@ type Access = 'memory' | 'none' | 'other';
 
 const accessOf: (fn: Node) => Access = recursive<Node, Access>((fn) => {
   if (!isFunction(fn)) return 'other';
-  const accesses = nodesIn(fn.body).flatMap(listAccesses);
-  return (['other', 'memory'] as const).find((access) => accesses.includes(access)) ?? 'none';
+  // Resolving a logger may search the whole project, which is needless once another call leaves the process.
+  const { logs = [], rest = [] } = Object.groupBy(nodesIn(fn.body), (node) =>
+    node.type === 'CallExpression' && isNamedAsLog(node) ? 'logs' : 'rest',
+  );
+  let strongest: Access = 'none';
+  for (const access of [...rest, ...logs].values().flatMap(listAccesses)) {
+    if (access === 'other') return access;
+    if (access === 'memory') strongest = access;
+  }
+  return strongest;
 }, 'none');
 
 function listAccesses(node: Node): Access[] {

@@ -38,6 +38,8 @@ interface PassedKey {
   readonly place: Node;
 }
 
+type Extent = 'all' | 'untilUnknown';
+
 const MAX_LEVELS = 3;
 
 const isKnown = ({ pattern }: PassedKey): boolean => pattern !== null;
@@ -71,10 +73,11 @@ const isOuterLayer = (caller: FunctionNode | undefined, fn: FunctionNode): boole
 /**
  * The key as each caller completes it. The search goes on through the callers that add no text to it, and through those of the same
  * name, which are outer layers of one store.
+ * @param extent `untilUnknown` spares the rest of the search to a question that one unknown key answers
  * @param searched the functions whose callers have led here. A builder that cannot be read leaves their parameter in the key.
  */
 const listPassedKeys = bounded(
-  (key: Node, stack: CallStack = [], searched: readonly FunctionNode[] = []): PassedKey[] => {
+  (key: Node, extent: Extent, stack: CallStack = [], searched: readonly FunctionNode[] = []): PassedKey[] => {
     const parts = evaluateString(key, stack);
     const [supplied, place] = [findSupplied(parts), stack.at(-1) ?? key];
     const fn = supplied && searched.includes(supplied) ? (findForwarder(place) ?? supplied) : supplied;
@@ -88,19 +91,22 @@ const listPassedKeys = bounded(
     const hasUnseenCaller = !!escape || calls.length === 0 || (isExported && isPublished(fileOf(fn).path));
     const listPassedBy = (call: Invocation): PassedKey[] => {
       const completed = evaluateString(key, [...stack, call]);
-      const searchOn = (): PassedKey[] => listPassedKeys(key, [...stack, call], [...searched, fn]);
-      if (countLiterals(completed) <= countLiterals(parts)) return searchOn();
+      const searchOn = (rest: Extent): PassedKey[] =>
+        listPassedKeys(key, rest, [...stack, call], [...searched, fn]);
+      if (countLiterals(completed) <= countLiterals(parts)) return searchOn(extent);
       const own = { pattern: keyPatternOf(completed), place: call };
       return isOuterLayer(findSupplied(completed), fn)
-        ? searchOn().map((one) => (one.pattern === null ? own : one))
+        ? searchOn('all').map((one) => (one.pattern === null ? own : one))
         : [own];
     };
-    const passed = calls.flatMap((call) => {
+    const passed: PassedKey[] = hasUnseenCaller ? [{ pattern: null, place: fn }] : [];
+    for (const call of calls) {
+      if (extent === 'untilUnknown' && !passed.every(isKnown)) break;
       const whole = listPassedBy(call);
       // The unknown key stays beside the keys of a list, because the function may add to that list.
-      return whole.some(isKnown) ? whole : [...whole, ...splitByKey(call, fn).flatMap(listPassedBy)];
-    });
-    return hasUnseenCaller ? [...passed, { pattern: null, place: fn }] : passed;
+      passed.push(...whole, ...(whole.some(isKnown) ? [] : splitByKey(call, fn).flatMap(listPassedBy)));
+    }
+    return passed;
   },
 );
 
@@ -111,7 +117,7 @@ const areDifferent = (one: PassedKey['pattern'], other: PassedKey['pattern']): b
 function patternsOf(key: KeyParameter | string): string[] | null {
   if (typeof key === 'string') return [key];
   const parameter = parametersOf(key.fn)[key.index];
-  const passed = parameter && trySearch(() => listPassedKeys(patternOf(parameter)));
+  const passed = parameter && trySearch(() => listPassedKeys(patternOf(parameter), 'untilUnknown'));
   const patterns = (passed ?? []).map(({ pattern }) => pattern);
   return passed && patterns.every((pattern) => pattern !== null) ? patterns : null;
 }
@@ -128,9 +134,9 @@ export function areDifferentKeys(one: KeyParameter | string, other: KeyParameter
 }
 
 /** @param calls a command, and the calls that lead to it */
-function listKeysOfCommand([site, ...calls]: readonly Node[]): PassedKey[] {
+function listKeysOfCommand([site, ...calls]: readonly Node[], extent: Extent = 'all'): PassedKey[] {
   const key = site && findFile(site) && commandAt(site)?.keys[0];
-  return (key && trySearch(() => listPassedKeys(key, calls.filter(isInvocation)))) ?? [];
+  return (key && trySearch(() => listPassedKeys(key, extent, calls.filter(isInvocation)))) ?? [];
 }
 
 /** The pattern of a key as it is written, unless that has no text. */
@@ -146,21 +152,21 @@ const isDataKey = ({ pattern }: PassedKey): boolean => pattern !== null && !hasL
  * unknown key of the command counts as one of them only in a file that calls both.
  */
 export function isSentForOtherKeys(command: readonly Node[], acquire: readonly Node[]): boolean {
+  const acquired = listKeysOfCommand(acquire, 'untilUnknown');
+  if (acquired.length === 0 || !acquired.every(isKnown)) return false;
   const passed = listKeysOfCommand(command);
-  if (!passed.some(isDataKey)) return false;
-  const acquired = listKeysOfCommand(acquire);
   const mayMeet = (one: PassedKey, other: PassedKey): boolean =>
-    one.pattern === null && other.pattern !== null
+    one.pattern === null
       ? fileOf(one.place) === fileOf(other.place)
       : !areDifferent(one.pattern, other.pattern);
-  return acquired.length > 0 && !passed.some((one) => acquired.some((other) => mayMeet(one, other)));
+  return passed.some(isDataKey) && !passed.some((one) => acquired.some((other) => mayMeet(one, other)));
 }
 
 /** What callers pass for the parameter that a key is made of. It stands in for a key that cannot be read, such as a hash or a list's item. */
 function listPassedArguments(key: Node): PassedKey[] {
   const parameter =
     findKeySource(key)?.variable.identifiers[0] ?? variableNamesIn(resolve(key)).find(asParameter);
-  return (parameter && trySearch(() => listPassedKeys(parameter))) ?? [];
+  return (parameter && trySearch(() => listPassedKeys(parameter, 'all'))) ?? [];
 }
 
 /**
@@ -170,7 +176,7 @@ function listPassedArguments(key: Node): PassedKey[] {
 export const servesData: (key: Node) => boolean = recursive((key: Node) => {
   const forwarded = findForwardedCommand(key);
   const sent = forwarded?.command.keys[0] ?? key;
-  const whole = trySearch(() => listPassedKeys(sent, forwarded ? [forwarded.call] : [])) ?? [];
+  const whole = trySearch(() => listPassedKeys(sent, 'all', forwarded ? [forwarded.call] : [])) ?? [];
   const isRead = whole.some(isKnown);
   const passed = isRead ? whole : listPassedArguments(key);
   const called = passed.filter(({ place }) => isInvocation(place));
