@@ -1,5 +1,6 @@
 /** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
 import { isDistinctive, isListedBy, mayBeOneKey, mayOverlap, wordsOf } from 'lockproof-engine/key-patterns';
+import { tracked } from 'lockproof-engine/caches';
 import { defineScan } from 'lockproof-engine/scans';
 import { matchesGlob } from 'lockproof-engine/glob';
 import { stringValue } from '../../semantic/syntax/ast.ts';
@@ -16,6 +17,7 @@ import {
 import { evaluateString, keyPatternOf, keyPatternsOf, type Part } from '../../semantic/strings/evaluate.ts';
 import { isConcatenation, traceValue, type Flow } from '../../semantic/flow/trace.ts';
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.ts';
+import { getOrInsert } from '../../support/groups.ts';
 import type { Node, Span } from '../../support/types.ts';
 import { stored } from '../../workspace/stored.ts';
 import type { Model } from '../interfaces.ts';
@@ -148,8 +150,11 @@ const findWiderFiles = stored(
     ),
 );
 
+/** Each request on a key asks for the same flows, so they are kept until a file changes. */
+const widerFlowsOf = tracked<object, Map<string, () => readonly Flow[]>>(() => new Map());
+
 /** The places that consume a key or glob which may be one of this pattern. */
-export function traceWiderKeys(from: Node, own: string, holes: Holes = 'segment'): Flow[] {
+export function traceWiderKeys(from: Node, own: string, holes: Holes = 'segment'): readonly Flow[] {
   const file = fileOf(from);
   const [model, words] = [modelOf(file), wordsOf(own)];
   const paths = [
@@ -158,9 +163,16 @@ export function traceWiderKeys(from: Node, own: string, holes: Holes = 'segment'
       limitSearch([file.path, ...findScans(model, file.path, own, name)]),
     ),
   ];
-  const spelt = [...new Set(paths)]
-    .flatMap((path) => openProgram(from, path) ?? [])
-    .flatMap((program) => stringsAndGlobs(program, JSON.stringify(words)));
+  const sorted = [...new Set(paths)].sort();
+  const programs = sorted.flatMap((path) => openProgram(from, path) ?? []);
+  return getOrInsert(widerFlowsOf(file.project.generation()), JSON.stringify([own, holes, sorted]), () =>
+    tracked(() => traceWiderKeysIn(programs, own, holes)),
+  )();
+}
+
+function traceWiderKeysIn(programs: readonly Node[], own: string, holes: Holes): Flow[] {
+  const words = JSON.stringify(wordsOf(own));
+  const spelt = programs.flatMap((program) => stringsAndGlobs(program, words));
   const stems = spelt.flatMap(({ node, text }) => (isDistinctive(text) && isStemOf(own, text) ? node : []));
   const starts = new Set(
     [...spelt.map(({ node }) => node), ...listCompletions(stems, own)]

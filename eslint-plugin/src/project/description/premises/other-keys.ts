@@ -4,12 +4,13 @@
  */
 import type { FileLock } from '../../../locks/index.ts';
 import { compareKeys } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { propertyName } from 'lockproof-engine/syntax';
 import { isDistinctive, mayBeOneKey } from 'lockproof-engine/key-patterns';
 import { isConcatenation, traceValue, type Flow } from '../../../semantic/flow/trace.ts';
 import { PROJECT } from '../../../semantic/reach.ts';
 import { libraryOf } from '../../../semantic/redis/clients.ts';
-import { nodesOfType, searchPrograms } from '../../../semantic/sources.ts';
+import { commandAt, nodesOfType, searchPrograms } from '../../../semantic/sources.ts';
 import type { CallStack } from '../../../semantic/strings/evaluate.ts';
 import { calledOn, calleeName, stringValue } from '../../../semantic/syntax/ast.ts';
 import { getOrInsert } from '../../../support/groups.ts';
@@ -25,6 +26,23 @@ import { refineRole } from '../uses/roles.ts';
 import { describeListing, LISTS_KEYS, readSink } from '../uses/sinks.ts';
 import type { Objection } from './objection.ts';
 
+/** The search for the key itself has found the uses that spell it alike. */
+function isLikeKey(own: string, pattern: string): boolean {
+  const { value } = compareKeys({ pattern: own }, { pattern });
+  return value === 'unknown' || (value === 'different' && mayBeOneKey(own, pattern));
+}
+
+/** Drops the commands whose own operand rules out a like key. That holds for every request, and spares each a look at all others. */
+const omitPlainUses = tracked((flows: readonly Flow[]) =>
+  tracked((own: string) =>
+    flows.filter(({ node, stack }) => {
+      const isOperand = !!node.parent && commandAt(node.parent)?.keys[0] === node;
+      const isPlain = isOperand && stack.length === 0 && node.type !== 'ArrayExpression';
+      return !isPlain || listPatterns(node).some((pattern) => isLikeKey(own, pattern));
+    }),
+  ),
+);
+
 /** @param changesValue true adds the commands that depend on the value to those that overwrite it */
 export function listUsesOfLikeKeys(acquire: Site, lock: FileLock, changesValue: boolean): Objection[] {
   const [key, wrappers] = wholeKeyOf(acquire.use);
@@ -37,13 +55,9 @@ export function listUsesOfLikeKeys(acquire: Site, lock: FileLock, changesValue: 
   const found = [...new Set(patterns)]
     .filter((own) => /\p{L}/u.test(own))
     .flatMap((own) => {
-      // The search for the key itself has found the uses that spell it alike.
-      const isLike = (pattern: string): boolean => {
-        const { value } = compareKeys({ pattern: own }, { pattern });
-        return value === 'unknown' || (value === 'different' && mayBeOneKey(own, pattern));
-      };
+      const isLike = (pattern: string): boolean => isLikeKey(own, pattern);
       const listed = traceListedPieces(acquire.call, own);
-      const wider = traceWiderKeys(acquire.call, own, 'anything');
+      const wider = omitPlainUses(traceWiderKeys(acquire.call, own, 'anything'))(own);
       return [...wider, ...listed].flatMap((flow): JavaScriptUse | Objection | [] => {
         const use = readSink({ ...flow, isDistinctive: true }, lock, []);
         if (!use) return [];
