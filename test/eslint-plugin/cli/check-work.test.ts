@@ -33,14 +33,21 @@ test.each([[[]], [['--fix']]])(
   },
 );
 
-test('twice the files with one wrong key take about twice the work', async () => {
+function withFiles(length: number): string {
   const request = CLIENT + blindLock().replace('key, token,', "key, '1',");
-  const withFiles = (length: number): string =>
-    project([], Object.fromEntries(Array.from({ length }, (_, index) => [`step${index}.js`, request])));
+  return project([], Object.fromEntries(Array.from({ length }, (_, index) => [`step${index}.js`, request])));
+}
+
+test('twice the files with one wrong key take about twice the work', async () => {
   const few = sumWork(await workOf(withFiles(3)));
   const many = sumWork(await workOf(withFiles(6)));
   for (const field of ['steps', 'runs', 'parsedCalls'] as const)
     expect(many[field] / few[field], field).toBeLessThan(2.5);
+});
+
+test('a plain check plans no fix for a key that dozens of requests take', async () => {
+  const { stdout } = await check(withFiles(30));
+  expect(stdout).toMatch(/no fix was planned\..* check --fix-dry-run --unsafe-fixes/);
 });
 
 test('a plain check of many files plans the first fixes and names the command for the rest, and --json plans all', async () => {

@@ -12,6 +12,8 @@ import { countChecked, countFiles, listCalls, type CheckResult } from './result.
 const FILE_WORK = 100;
 /** The runs of one request. */
 const REQUEST_WORK = 5_000;
+/** The plan of a request reads the commands of each other request on its key. */
+const PAIR_WORK = 1_500;
 /** A plan searches for callers, readers and tests. This is for each file, which later plans find in a cache. */
 const SEARCH_WORK = { first: 2_000, later: 200 };
 
@@ -27,7 +29,7 @@ const listFiles = ({ findings, locks }: Shown): string[] => [
   ...new Set([...findings, ...locks.flatMap(listCalls)].map(({ path }) => path)),
 ];
 
-const listRequests = ({ locks }: Shown) =>
+const listRequests = ({ locks }: Pick<Shown, 'locks'>) =>
   locks.flatMap(({ uses }) => uses.filter(({ role }) => role === 'acquire'));
 
 export class PreviewBudget {
@@ -86,7 +88,9 @@ export class PreviewBudget {
   /** Each file is parsed to write the fix and to verify it, and each request runs before and after it. */
   #weighPlan(defect: Shown): number {
     const parsed = sum(listFiles(defect).map((path) => this.#sizeOf(path)));
-    return 2 * (parsed + Math.max(1, listRequests(defect).length) * REQUEST_WORK);
+    const perLock = defect.locks.map((lock) => listRequests({ locks: [lock] }).length);
+    const pairs = sum(perLock.map((requests) => requests * (requests - 1)));
+    return 2 * (parsed + Math.max(1, sum(perLock)) * REQUEST_WORK) + pairs * PAIR_WORK;
   }
 
   #weighAnalysis(path: string): number {
