@@ -1,3 +1,3 @@
 /** The package's name and version; a test compares them with package.json, which bundles cannot read. */
 export const NAME = 'eslint-plugin-lockproof';
-export const VERSION = '0.9.0';
+export const VERSION = '0.10.0';
