@@ -53,7 +53,7 @@ interface ModelOptions {
   /** Null if this view cannot parse the language. */
   readonly frontendFor: (language: LanguageId | null) => Frontend | null;
   readonly settingsFor: (path: string) => LockproofSettings;
-  /** True for a host whose memory is ours alone. Its caches may grow to hold all the trees and traces that one request needs. */
+  /** True for a host whose memory is ours alone. It also keeps the files that it has read. */
   readonly ownsProcess?: boolean;
   /** The message ids that only disabled rules have, for a file. */
   readonly listUnreported?: (path: string) => ReadonlySet<string>;
@@ -96,8 +96,8 @@ export class ProjectModel implements Model {
     this.listUnreported = options.listUnreported;
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
     if (options.ownsProcess) workspace.store.byteCapacity = OWN_BYTE_CAPACITY;
-    this.parsed = createTreeCache(inputs, !!options.ownsProcess);
-    this.opened = createAnalysisCache(inputs, !!options.ownsProcess);
+    this.parsed = createTreeCache(inputs);
+    this.opened = createAnalysisCache(inputs);
     this.edits = new Edits(workspace, (path, text) => this.parseText(path, text, 'compare'));
     this.results = new Results(inputs, {
       evaluate: (key) => {

@@ -12,25 +12,21 @@ const TREE_OVERHEAD = 2_000;
 /** In interpreter steps of the traces that are kept. */
 const ANALYSIS_CAPACITY = 700_000;
 const ANALYSIS_OVERHEAD = 500;
-/** A small heap keeps less, so that trees, traces and fix plans fill only a part of it. */
+/** A cache grows to hold what one request needs, but trees, traces and fix plans must fill only a part of the heap. */
 const HEAP_BYTES = { perCharacter: 400, perStep: 3_000 };
 
-/** Only in a process of our own may a cache grow to hold what one request needs. */
-const limitOf = (capacity: number, ownsProcess: boolean, bytesPerUnit: number): number =>
-  Math.min(ownsProcess ? Infinity : capacity, readHeapLimit() / bytesPerUnit);
-
-export const createTreeCache = (inputs: Inputs, ownsProcess: boolean): BoundedCache<SourceFile | Error> =>
+export const createTreeCache = (inputs: Inputs): BoundedCache<SourceFile | Error> =>
   new BoundedCache(
     inputs,
     TREE_CAPACITY,
     (file) => (file instanceof Error ? 1 : file.sourceCode.ast.range[1] + TREE_OVERHEAD),
-    limitOf(TREE_CAPACITY, ownsProcess, HEAP_BYTES.perCharacter),
+    readHeapLimit() / HEAP_BYTES.perCharacter,
   );
 
-export const createAnalysisCache = (inputs: Inputs, ownsProcess: boolean): BoundedCache<OpenFile> =>
+export const createAnalysisCache = (inputs: Inputs): BoundedCache<OpenFile> =>
   new BoundedCache<OpenFile>(
     inputs,
     ANALYSIS_CAPACITY,
     () => ANALYSIS_OVERHEAD,
-    limitOf(ANALYSIS_CAPACITY, ownsProcess, HEAP_BYTES.perStep),
+    readHeapLimit() / HEAP_BYTES.perStep,
   );
