@@ -73,6 +73,13 @@ test('naming a file that much of the project imports is no more work than checki
 
 const padding = (chars: number): string => `\n/*${'\npadding'.repeat(chars / 8)}\n*/`;
 
+test('naming a file plans no fix that would cost more than the rest of the project', async () => {
+  const cwd = project([], { 'a.js': WRONG + padding(50_000), ...listEmptyFiles(600) });
+  const [whole, named] = [sumWork(await workOf(cwd)), sumWork(await workOf(cwd, 'a.js'))];
+  for (const field of ['steps', 'runs', 'parses'] as const)
+    expect(named[field], field).toBeLessThanOrEqual(whole[field]);
+});
+
 test('a plain check of a large file leaves out first the changes of its fix, and then the fix', async () => {
   const outputOf = async (chars: number) =>
     (await check(project([], { 'a.js': WRONG + padding(chars) }))).stdout;

@@ -32,6 +32,17 @@ const listFiles = ({ findings, locks }: Shown): string[] => [
 const listRequests = ({ locks }: Pick<Shown, 'locks'>) =>
   locks.flatMap(({ uses }) => uses.filter(({ role }) => role === 'acquire'));
 
+/**
+ * Naming files must not cost more than checking their project, which gets no previews if it is large. So there, plans and diffs share
+ * the work that the other files would have taken.
+ */
+function findMinBudget(project: Project, result: CheckResult): number {
+  const path = result.isNarrowed && result.findings[0]?.path;
+  const sources = path ? project.countSources(path) : 0;
+  if (sources * SEARCH_WORK.first <= MIN_BUDGET) return MIN_BUDGET;
+  return Math.min(MIN_BUDGET, (Math.max(0, sources - countFiles(result)) * FILE_WORK) / 2);
+}
+
 export class PreviewBudget {
   /** True once the diff of a planned fix has been left out. */
   hasRefusedDiff = false;
@@ -48,7 +59,8 @@ export class PreviewBudget {
     const paths = result.fragments.map(({ uses }) => uses[0]?.path);
     this.#locksByFile = countOccurrences(paths);
     const analysed = [...new Set(paths)].map((path) => (path ? this.#weighAnalysis(path) : 0));
-    this.#budget = MIN_BUDGET + SHARE_OF_ANALYSIS * (countChecked(result) * FILE_WORK + sum(analysed));
+    const analysis = countChecked(result) * FILE_WORK + sum(analysed);
+    this.#budget = findMinBudget(project, result) + SHARE_OF_ANALYSIS * analysis;
   }
 
   /** The leading defects whose fixes may be planned. */
