@@ -15,15 +15,23 @@ function chooseStage(file: string, code: string): string {
   return file.startsWith('test/examples/') || code.includes('examples/') ? 'examples' : 'runtime';
 }
 
+const toTestFile = (id: string): string => relative(ROOT, id).replaceAll(sep, '/');
+
+const usesBuild = (id: string, code: string): boolean =>
+  toTestFile(id).startsWith('test/') && USES_BUILD.test(code);
+
 const upToDate = new Set<string>();
 
 export const buildOnDemand: Plugin = {
   name: 'build-on-demand',
   enforce: 'pre',
+  configureVitest({ defineCacheKeyGenerator }) {
+    // Vitest skips `transform` for a module that an earlier run has cached.
+    defineCacheKeyGenerator(({ id, sourceCode }) => (usesBuild(id, sourceCode) ? false : undefined));
+  },
   transform(code, id) {
-    const file = relative(ROOT, id).replaceAll(sep, '/');
-    if (!file.startsWith('test/') || !USES_BUILD.test(code)) return;
-    const stage = chooseStage(file, code);
+    if (!usesBuild(id, code)) return;
+    const stage = chooseStage(toTestFile(id), code);
     if (upToDate.has(stage)) return;
     execFileSync(process.execPath, ['scripts/build/run.ts', stage], { cwd: ROOT, stdio: 'pipe' });
     upToDate.add(stage);
