@@ -132,3 +132,26 @@ test('a second connection that never opens keeps no process alive', async () => 
   const args = ['--input-type=module', '--eval', script];
   await expect(promisify(execFile)(process.execPath, args, { timeout: 120_000 })).resolves.toBeDefined();
 });
+
+test('a second connection that the server has ended leaves no timer behind', async () => {
+  await redis.set('cut', 'somebody-else~', 'PX', 1_800_000);
+  const script = `
+    import { setTimeout as sleep } from 'node:timers/promises';
+    import { Redis } from 'ioredis';
+    import { createLocks } from 'lockproof';
+    const redis = new Redis(process.argv[1]);
+    const locks = createLocks(redis, { ttlMs: 60_000, waitMs: 1_800_000 });
+    const waiting = locks.acquire('cut').catch(() => undefined);
+    while ((await redis.pubsub('CHANNELS', 'lockproof:*')).length === 0) await sleep(5);
+    await sleep(50);
+    await redis.client('KILL', 'TYPE', 'PUBSUB');
+    await sleep(50);
+    await locks.close();
+    await waiting;
+    await redis.quit();
+    await sleep(50);
+    await new Promise(setImmediate);
+    console.log(process.getActiveResourcesInfo().join());`;
+  const args = ['--input-type=module', '-e', script, server.url];
+  expect((await promisify(execFile)(process.execPath, args)).stdout).not.toContain('Timeout');
+});

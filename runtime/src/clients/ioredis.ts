@@ -51,6 +51,8 @@ const SUBSCRIBER_OPTIONS = {
   keyPrefix: '',
   // Its connections to the Sentinels would keep the process alive.
   failoverDetector: false,
+  // `disconnect` waits this long for the socket to close, even if it has closed already.
+  disconnectTimeout: 0,
 };
 
 export function toIoredisArgument(token: ScriptArgument | null | undefined): ScriptArgument | null {
