@@ -90,7 +90,9 @@ describe.each(Object.keys(startTopology) as TopologyName[])('%s', (name) => {
     });
 
     test('renews and releases under every key that its SET takes', async () => {
-      const keys = ['', Buffer.from([0xff, 0x01]), { toString: () => 'an id' }] as unknown as string[];
+      // node-redis 4 and 5 send every command on the empty string to a random node of a Cluster, until their retries run out.
+      const empty = name === 'Cluster' && /^node-redis [45]/.test(key) ? Buffer.alloc(0) : '';
+      const keys = [empty, Buffer.from([0xff, 0x01]), { toString: () => 'an id' }] as unknown as string[];
       let stored = 0;
       for (const odd of keys) {
         try {
