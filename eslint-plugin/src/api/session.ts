@@ -18,6 +18,9 @@ import { ProjectCache } from './project-cache.ts';
 import { layerRules } from './rule-layers.ts';
 import { listUnreported, type SummaryRequest } from './summarize.ts';
 
+/** A session has its process to itself, so it keeps this much of the files that it has read. Under ESLint, a file is read again instead. */
+const BYTE_CAPACITY = 200 * 2 ** 20;
+
 class FrontendNeeded extends Interruption {
   readonly language: FrontendId;
 
@@ -49,10 +52,10 @@ export class Session {
   constructor(options: ProjectOptions) {
     this.options = options;
     this.workspace = new Workspace(resolve(options.root), buildConfigSchema, options.folders);
+    this.workspace.store.byteCapacity = BYTE_CAPACITY;
     this.model = new ProjectModel(this.workspace, {
       frontendFor: (language) => this.frontendFor(language),
       settingsFor: (path) => this.settingsFor(path),
-      ownsProcess: true,
       listUnreported: (path) => listUnreported(this.requestFor(path)),
       checkCancelled: () => {
         if (this.request.isCancelled?.()) throw new CancelledError('The analysis was cancelled');

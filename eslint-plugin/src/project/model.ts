@@ -36,8 +36,6 @@ const MAX_IMPORTED_CHARS = 300_000;
 /** The original, the fixed file, and that of the previous candidate. */
 const TREES_PER_FIX = 3;
 
-/** Of the files as they were read. A guest keeps none, and reads a file again after its text has been dropped. */
-const OWN_BYTE_CAPACITY = 200 * 2 ** 20;
 /** Recording the reads of a tree takes memory for each variable, which a huge file cannot spare. */
 const MAX_DIVIDED_CHARS = 1_000_000;
 
@@ -53,8 +51,6 @@ interface ModelOptions {
   /** Null if this view cannot parse the language. */
   readonly frontendFor: (language: LanguageId | null) => Frontend | null;
   readonly settingsFor: (path: string) => LockproofSettings;
-  /** True for a host whose memory is ours alone. It also keeps the files that it has read. */
-  readonly ownsProcess?: boolean;
   /** The message ids that only disabled rules have, for a file. */
   readonly listUnreported?: (path: string) => ReadonlySet<string>;
   /** Throws to abandon the running request. */
@@ -95,7 +91,6 @@ export class ProjectModel implements Model {
     this.settingsFor = options.settingsFor;
     this.listUnreported = options.listUnreported;
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
-    if (options.ownsProcess) workspace.store.byteCapacity = OWN_BYTE_CAPACITY;
     this.parsed = createTreeCache(inputs);
     this.opened = createAnalysisCache(inputs);
     this.edits = new Edits(workspace, (path, text) => this.parseText(path, text, 'compare'));
