@@ -140,16 +140,18 @@ test('a second connection that the server has ended leaves no timer behind', asy
     import { Redis } from 'ioredis';
     import { createLocks } from 'lockproof';
     const redis = new Redis(process.argv[1]);
+    let subscriber;
+    redis.duplicate = (options) => (subscriber = Redis.prototype.duplicate.call(redis, options));
+    const closed = (client) => new Promise((resolve) => client.once('close', resolve));
     const locks = createLocks(redis, { ttlMs: 60_000, waitMs: 1_800_000 });
     const waiting = locks.acquire('cut').catch(() => undefined);
     while ((await redis.pubsub('CHANNELS', 'lockproof:*')).length === 0) await sleep(5);
-    await sleep(50);
-    await redis.client('KILL', 'TYPE', 'PUBSUB');
-    await sleep(50);
+    await Promise.all([closed(subscriber), redis.client('KILL', 'TYPE', 'PUBSUB')]);
     await locks.close();
     await waiting;
-    await redis.quit();
-    await sleep(50);
+    await Promise.all([closed(redis), redis.quit()]);
+    // Timers fire in the order in which they are due, so only a longer one outlasts this.
+    await sleep(1);
     await new Promise(setImmediate);
     console.log(process.getActiveResourcesInfo().join());`;
   const args = ['--input-type=module', '-e', script, server.url];
