@@ -1,6 +1,6 @@
 /** The cache as `check` and ESLint use it. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -57,6 +57,42 @@ test('a file with more than 200 locks gets no fixes, and says why', async () => 
   );
   const { stdout } = await check(project([], { 'jobs.js': CLIENT + locks.join('') }));
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain('the file has more than 200 locks');
+});
+
+test('a key with more than 50 acquires in a file gets no fixes, and the lock beside it does', async () => {
+  const requests = Array.from({ length: 51 }, (_, index) => blindLock().replace('load', `job${index}`));
+  const other = blindLock("'yard:lock:' + id");
+  const cwd = project([], { 'jobs.js': CLIENT + requests.join('') + other });
+  const { stdout } = await check(cwd, '--fix');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('more than 50 commands in the file acquire this key');
+  const fixed = readFileSync(join(cwd, 'jobs.js'), 'utf8');
+  expect(fixed).toContain(requests.join(''));
+  expect(fixed).not.toContain(other);
+});
+
+test('more than 50 callers of one helper are fixed', async () => {
+  const helpers = `const take = (key) => redis.set(key, '1', 'PX', 8000, 'NX');
+async function release(key) { await redis.del(key); }\n`;
+  const callers = Array.from(
+    { length: 51 },
+    (_, index) => `export async function job${index}(work) {
+  if (!(await take('dock:lock'))) return;
+  try { await work(); } finally { await release('dock:lock'); }
+}\n`,
+  );
+  const { stdout } = await check(project([], { 'jobs.js': CLIENT + helpers + callers.join('') }), '--fix');
+  expect(stdout).toContain('1 pass, 0 wrong');
+});
+
+test('a function with more than 16 locks gets no fixes, and says why', async () => {
+  const locks = Array.from(
+    { length: 17 },
+    (_, index) => `  if (await redis.set('job${index}x:lock', '1', 'PX', 8000, 'NX'))
+    try { await work(); } finally { await redis.del('job${index}x:lock'); }\n`,
+  );
+  const code = `${CLIENT}export async function runAll(work) {\n${locks.join('')}}\n`;
+  const { stdout } = await check(project([], { 'jobs.js': code }), '--fix');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('the function has more than 16 locks');
 });
 
 const CONFIG = `import { subscribe } from 'node:diagnostics_channel';

@@ -26,6 +26,7 @@ import {
 import { expects } from './kinds.ts';
 import { findTokenFinding } from './lock-requests.ts';
 import { findForeignChange } from './one-file.ts';
+import { findExceededLimit } from './size-limits.ts';
 import { publishStage } from '../draft/stages.ts';
 import { planTokenFirst } from './token-first.ts';
 import { addChange, assessWholeLock, type HasSafeFix } from './whole-lock.ts';
@@ -165,13 +166,11 @@ const mayImprove = (request: FixRequest, draft: Candidate, unsafe: Draft): boole
   !keepsValueBetter(request, unsafe, draft) &&
   (!draft.caveats?.length || isPreferred(request, draft, unsafe));
 
-/** Each fix is verified on a new parse of its file, so the cost of all grows with the square of its locks. The reason has the number too. */
-const MAX_LOCKS_PER_FILE = 200;
-
 function candidatesFor(request: FixRequest): Iterable<[StrategyName | null, Candidate]> {
   const { file, lock, finding } = request;
   if (file.settings.fixes === 'none') return [[null, new Obstacle('disabled')]];
-  if (file.locks().locks.length > MAX_LOCKS_PER_FILE) return [[null, new Obstacle('tooManyLocks')]];
+  const limit = findExceededLimit(request);
+  if (limit) return [[null, new Obstacle(limit)]];
   if (!file.language) return listCandidates(request);
   const candidates =
     (lock && finding && (file.language as FixingLanguage).fix({ file, lock, finding })) ?? [];

@@ -213,6 +213,14 @@ export const REASONS = {
     en: 'the file has more than 200 locks: split it into smaller files',
     zh: '这个文件里的锁超过了 200 把：请把它拆成较小的文件',
   },
+  tooManyAcquires: {
+    en: 'more than 50 commands in the file acquire this key: let them share a helper',
+    zh: '这个文件里对这个键加锁的命令超过了 50 条：请让它们共用一个辅助函数',
+  },
+  tooManyLocksInFunction: {
+    en: 'the function has more than 16 locks: split it into smaller functions',
+    zh: '这个函数里的锁超过了 16 把：请把它拆成较小的函数',
+  },
   refusesOwner: {
     en: 'the owner may acquire again, and would then be refused: after a refusal, go on only if the key has this owner',
     zh: '持有者可能再次加锁，修复后它会被拒绝：加锁失败后，仅当键里存的是这个持有者时才继续',
