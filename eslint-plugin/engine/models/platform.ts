@@ -9,7 +9,7 @@ import { ignoreThrown, raise } from '../interpreter/flow.ts';
 import { setProperty } from '../interpreter/members.ts';
 import { bind } from '../interpreter/patterns.ts';
 import { finish, pending, resolve } from '../interpreter/promises.ts';
-import type { ExternalCall, Run } from '../interpreter/run.ts';
+import type { ExternalCall, Run, TraceEvent } from '../interpreter/run.ts';
 import {
   computedBy,
   fingerprintAll,
@@ -72,6 +72,12 @@ const TIMING =
 /** True for a call that runs its callback later, such as `setImmediate(…)`. */
 export const isTimingCall = (call: Node): boolean =>
   TIMING.test(lastName(call)) || lastName(call) === 'nextTick';
+
+/** True for a function of Node.js that has ended when it returns. Elsewhere the suffix may be a noun, as in `runSync()`. */
+export const isBlockingCall = ({ callee, name }: TraceEvent): boolean =>
+  callee?.kind === 'unknown' &&
+  /^(?:node:)?(?:child_process|fs|zlib)$/.test(callee.module ?? '') &&
+  calleePath(callee, name).endsWith('Sync');
 
 const WAITS = /(?:^|\.)_?(?:sleep|delay|wait|pause|backoff|setTimeout)\w*$/i;
 

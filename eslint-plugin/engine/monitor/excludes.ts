@@ -34,6 +34,7 @@ import {
   selectChanges,
   type Work,
 } from '../lock/work.ts';
+import { isBlockingCall } from '../models/platform.ts';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.ts';
 import type { Command } from '../models/redis/server.ts';
 import {
@@ -87,8 +88,13 @@ function findWorkOutside(path: Section): Violation | null {
   if (isOfRefusedCall(release, keyState, trace)) return null;
   const everything = listWork(trace, acquire, keyState);
   const all = everything.filter((work) => !work.isInBackground && !onlyRuns(release, work, trace));
-  const own = all.filter((work) => !isInHelper(work, owner, [acquire, release]));
   const isUnderLock = (work: Work): boolean => start < work.start && work.start <= end;
+  // A blocking call cannot outlast the lock. Nor does it show that the calls beside it are side tasks, as awaited work does.
+  const isBlocking = (work: Work): boolean => {
+    const event = trace.events[work.start];
+    return !!event && isUnderLock(work) && isBlockingCall(event);
+  };
+  const own = all.filter((work) => !isBlocking(work) && !isInHelper(work, owner, [acquire, release]));
   const isOver = (work: Work): boolean =>
     isUnderLock(work) &&
     ((work.end ?? Infinity) <= end || waitsFor(release, work) || finalizesWork(release, work, trace));

@@ -60,6 +60,18 @@ describe('the work ends while the key is held', () => {
       project(`try { load(id); } finally { ${FREE} }`),
       'undecided; excludes notShown by workNotAwaited ship.js:5',
     ],
+    ...Object.fromEntries(
+      Object.entries({
+        "require('node:fs').writeFileSync(id, '');": /^pass$/,
+        "const { execSync: run } = require('child_process'); return run(id);": /^pass$/,
+        "require('fs').readFileSync(id); load(id);": /^undecided; excludes notShown by workNotAwaited/,
+        "return require('fs').promises.writeFile(id, '');": /^wrong; excludes refuted by returnedWork/,
+        "return require('dock').runSync(id);": /^wrong; excludes refuted by returnedWork/,
+      }).map(([work, expected]) => [
+        `only a blocking call of Node.js needs no await: ${work}`,
+        [project(`try { ${work} } finally { ${FREE} }`), expected],
+      ]),
+    ),
     'a write that nothing awaits, after a read': [
       project(`try { await db.dock.findFirst(id); db.dock.update(id); } finally { ${FREE} }`),
       /^undecided; excludes notShown by workNotAwaited ship.js:5/,
