@@ -2,7 +2,7 @@
  * Compiles Go, Java and Python locks before and after `lockproof check --fix`, and races them on Redis. Go and Python use
  * the real clients. Java uses a stand-in for Jedis, unless JEDIS_CLASSPATH names the real one with its dependencies.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -84,7 +84,7 @@ async function survivesLateRelease([command, ...args]: CommandLine, options: Opt
 }
 
 describe.each(LANGUAGES)('$file', ({ file, driver, programs, build: [compiler, ...flags], start }) => {
-  test.each(programs)('$name', async ({ source, hasNarrowRace = false }) => {
+  test.each(programs)('$name', async ({ source, hasNarrowRace = false, lacksFinally }) => {
     const { folder } = projectForTest({
       [`src/shop/${file}`]: source,
       'src/shop/go.mod': 'module shop\n\ngo 1.21\n',
@@ -97,7 +97,9 @@ describe.each(LANGUAGES)('$file', ({ file, driver, programs, build: [compiler, .
     await run(compiler, flags, options);
     expect(await survivesLateRelease(start, options)).toBe(hasNarrowRace);
 
-    await run(process.execPath, [join(root, 'runtime/bin/lockproof.js'), 'check', '--fix'], options);
+    const fix = [join(root, 'runtime/bin/lockproof.js'), 'check', '--fix'];
+    // These languages get no fix for a missing `finally`, so that finding stays.
+    expect(spawnSync(process.execPath, fix, options).status).toBe(lacksFinally ? 1 : 0);
     await run(compiler, flags, options);
     expect((await run('gofmt', ['-l', '.'], options)).stdout).toBe('');
     expect(await survivesLateRelease(start, options)).toBe(true);
