@@ -83,9 +83,13 @@ export const STAGES: readonly Stage[] = [
     name: 'extension',
     needs: 'runtime',
     inputs: [...RUNTIME, 'extension', 'scripts/package', 'CHANGELOG.md', 'LICENSE'],
-    outputs: ['extension/dist', 'extension/LICENSE'],
+    outputs: ['extension', 'extension/language-server'].flatMap((folder) => [
+      `${folder}/dist`,
+      `${folder}/LICENSE`,
+    ]),
     build() {
       runScript('extension/esbuild.mjs');
+      runScript('extension/language-server/collect.mjs');
     },
   },
 ];
