@@ -8,8 +8,8 @@ export const catalog = {
   options: { en: 'Options', zh: '选项' },
   examples: { en: 'Examples', zh: '示例' },
   exits: {
-    en: 'Exit codes: 0 no findings; 1 findings; 2 incomplete (wrong argument, unreadable file, missing package); 130 stopped by Ctrl-C.',
-    zh: '退出码：0 没有问题；1 有问题；2 未能完成（参数错误、文件无法读取或缺少依赖）；130 被 Ctrl-C 停止。',
+    en: 'Exit codes: 0 success; 1 a check has findings; 2 incomplete (wrong argument, unreadable file, missing package); 130 stopped by Ctrl-C.',
+    zh: '退出码：0 成功；1 检查发现了问题；2 未能完成（参数错误、文件无法读取或缺少依赖）；130 被 Ctrl-C 停止。',
   },
   common: {
     json: { en: 'print one JSON object and nothing else', zh: '只输出一个 JSON 对象' },
