@@ -120,7 +120,7 @@ test.each([
   const create = (): InMemoryRedis => new InMemoryRedis({ clock });
   const [held, free, slow] = [create(), create(), create()];
   await held.set(key, 'somebody', 30_000);
-  const adapter = Reflect.get(slow, ADAPTER) as ClientAdapter;
+  const adapter = Reflect.get<object, typeof ADAPTER>(slow, ADAPTER) as ClientAdapter;
   vi.spyOn(adapter, 'eval').mockImplementationOnce(async (...call) => {
     await clock.advance(delayMs);
     return adapter.eval(...call);

@@ -11,7 +11,7 @@ const { server } = await ownRedis();
 test('a lease whose grant took most of its TTL is renewed at once', async () => {
   const clock = new VirtualClock();
   const redis = new InMemoryRedis({ clock });
-  const adapter = Reflect.get(redis, ADAPTER) as ClientAdapter;
+  const adapter = Reflect.get<object, typeof ADAPTER>(redis, ADAPTER) as ClientAdapter;
   const send = adapter.eval.bind(adapter);
   vi.spyOn(adapter, 'eval').mockImplementationOnce((...call) => {
     clock.standStill(800);

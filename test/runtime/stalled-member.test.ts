@@ -13,7 +13,7 @@ test.each(['waits', 'times out'])(
       ttlMs: 600_000,
     });
     const earlier = await locks.acquire('earlier');
-    const adapter = Reflect.get(frozen, ADAPTER) as ClientAdapter;
+    const adapter = Reflect.get<object, typeof ADAPTER>(frozen, ADAPTER) as ClientAdapter;
     const backlog: (() => void)[] = [];
     const freeze = vi.spyOn(adapter, 'eval').mockImplementation(
       (...call) =>
@@ -44,11 +44,9 @@ test.each(['refuses', 'is silent'])(
   async (how) => {
     const clock = new VirtualClock();
     const members = [1, 2, 3].map(() => new InMemoryRedis({ clock }));
-    const [, second, third] = members.map((member) => Reflect.get(member, ADAPTER) as ClientAdapter) as [
-      ClientAdapter,
-      ClientAdapter,
-      ClientAdapter,
-    ];
+    const [, second, third] = members.map(
+      (member) => Reflect.get<object, typeof ADAPTER>(member, ADAPTER) as ClientAdapter,
+    ) as [ClientAdapter, ClientAdapter, ClientAdapter];
     const locks = createLocks(members, { ttlMs: 600_000 });
     const outage = vi.spyOn(third, 'eval').mockRejectedValue(new Error('Command timed out'));
     for (let i = 0; i < 100; i++) await locks.withLock('job', () => clock.advance(1_000));

@@ -111,7 +111,9 @@ test('a full cache evicts the least recently used entries', () => {
 test('a computation depends on what was read for the tracked values that it reuses, and on no others', () => {
   const inputs = new Inputs();
   const [shared, own] = [{ input: 'shared' }, { input: 'own' }];
-  const read = tracked(({ input }: { input: string }) => markRead(input));
+  const read = tracked(({ input }: { input: string }) => {
+    markRead(input);
+  });
   let round = 'kept';
   const ask = tracked((key: string) => {
     read(key === 'unrelated' ? own : shared);
