@@ -89,10 +89,10 @@ function findWorkOutside(path: Section): Violation | null {
   const everything = listWork(trace, acquire, keyState);
   const all = everything.filter((work) => !work.isInBackground && !onlyRuns(release, work, trace));
   const isUnderLock = (work: Work): boolean => start < work.start && work.start <= end;
-  // A blocking call cannot outlast the lock. Nor does it show that the calls beside it are side tasks, as awaited work does.
+  // A blocking call that is made only under the lock cannot outlast it. Nor does it show that the calls beside it are side tasks, as awaited work does.
   const isBlocking = (work: Work): boolean => {
     const event = trace.events[work.start];
-    return !!event && isUnderLock(work) && isBlockingCall(event);
+    return !!event && isBlockingCall(event) && all.filter(({ id }) => id === work.id).every(isUnderLock);
   };
   const own = all.filter((work) => !isBlocking(work) && !isInHelper(work, owner, [acquire, release]));
   const isOver = (work: Work): boolean =>

@@ -72,6 +72,10 @@ describe('the work ends while the key is held', () => {
         [project(`try { ${work} } finally { ${FREE} }`), expected],
       ]),
     ),
+    'the same blocking call again after the release': [
+      project(`const fs = require('fs'); try { fs.rmSync(id); } finally { ${FREE} } fs.rmSync(id);`),
+      /^undecided; excludes notShown/,
+    ],
     'a write that nothing awaits, after a read': [
       project(`try { await db.dock.findFirst(id); db.dock.update(id); } finally { ${FREE} }`),
       /^undecided; excludes notShown by workNotAwaited ship.js:5/,
