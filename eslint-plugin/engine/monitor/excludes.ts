@@ -48,13 +48,14 @@ import {
 import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.ts';
 import { finalizesWork } from './observables.ts';
 import { isResponse, queryOf } from './scenarios/changes.ts';
+import { isSynchronous } from './synchronous.ts';
 import { findDeferredWork } from './timing.ts';
 
 /** A flipped branch may skip the work or back out, so one path that works under the lock, or keeps it, is enough. */
 export const workEndsUnderLock: Invariant = ({ paths }) => {
   const violations = paths
     .filter(({ baselineTrace }) => !baselineTrace.plan.failingCall)
-    .map(findWorkOutside);
+    .map((path) => findWorkOutside(path));
   const [first] = violations;
   if (!first || violations.includes(null) || findWorkingBranch(first.path)) return [];
   return [violations.every((each) => each?.report) ? first : { ...first, report: undefined }];
@@ -80,7 +81,8 @@ function findWorkingBranch(path: Section): Section | null {
   return null;
 }
 
-function findWorkOutside(path: Section): Violation | null {
+/** @param synchronous the calls that are known to have ended when they return */
+function findWorkOutside(path: Section, synchronous: readonly Node[] = []): Violation | null {
   const { baselineTrace: trace, keyState, release, owner, start, end } = path;
   const { acquire } = keyState;
   // A release in an event handler, such as that of a response's `finish`, waits for work that the run cannot see.
@@ -92,7 +94,8 @@ function findWorkOutside(path: Section): Violation | null {
   // A blocking call that is made only under the lock cannot outlast it. Nor does it show that the calls beside it are side tasks, as awaited work does.
   const isBlocking = (work: Work): boolean => {
     const event = trace.events[work.start];
-    return !!event && isBlockingCall(event) && all.filter(({ id }) => id === work.id).every(isUnderLock);
+    const blocks = synchronous.includes(work.site) || (!!event && isBlockingCall(event));
+    return blocks && all.filter(({ id }) => id === work.id).every(isUnderLock);
   };
   const own = all.filter((work) => !isBlocking(work) && !isInHelper(work, owner, [acquire, release]));
   const isOver = (work: Work): boolean =>
@@ -115,6 +118,8 @@ function findWorkOutside(path: Section): Violation | null {
   if (!late) return null;
   // Only an `await` shows that a call is asynchronous.
   if (isUnderLock(late) && promiseUseOf(late.site) !== 'awaited') {
+    if (!synchronous.includes(late.site) && isSynchronous(late.site, path))
+      return findWorkOutside(path, [...synchronous, late.site]);
     const isOnlyWork = done.length === 0 && isReturnedPastRelease(late, release, trace);
     const report = isOnlyWork ? describeOrder(path, { defect: 'returnedWork', site: late.site }) : undefined;
     return { gap: 'workNotAwaited', path, site: localSite(late), report };

@@ -29,6 +29,16 @@ const workThenAnnounce = (work: string): Files => ({
   'ship.js': inline('await load(id);', work)['ship.js']?.replace(/\}$/, 'await announce(id); }') ?? '',
 });
 
+/** A lock around calls of `pack`, which has this body in another file. */
+const withPacker = (work: string, body: string, afterwards = ''): Files => ({
+  'ship.js': `import { drain, pack } from './pack.js'; ${inline('await load(id);', work)['ship.js']?.replace(/\}$/, `${afterwards} }`)}`,
+  'pack.js': `import { execSync } from 'node:child_process'; import fs from 'node:fs';
+export function pack(id) { ${body} }
+export async function drain(id) { await id.ready; fs.rmSync(id); }
+function stamp(id) { fs.writeFileSync(id, 'packed'); }
+async function store(id) { await db.dock.update(id); }`,
+});
+
 const withToken = (token: string): Files => inline('crypto.randomUUID()', token);
 
 describe('the work ends while the key is held', () => {
@@ -72,6 +82,34 @@ describe('the work ends while the key is held', () => {
         [project(`try { ${work} } finally { ${FREE} }`), expected],
       ]),
     ),
+    ...Object.fromEntries(
+      Object.entries({
+        "execSync('make ' + id);": /^pass$/,
+        'if (!fs.existsSync(id)) fs.mkdirSync(id); return stamp(id);': /^pass$/,
+        'const crate = { id }; return crate;': /^pass$/,
+        'if (fs.existsSync(id)) fs.rmSync(id); else db.dock.update(id);': /excludes (?:notShown|refuted)/,
+        'stamp(id); return fs.promises.rm(id);': /excludes refuted by returnedWork/,
+        'stamp(id); return store(id);': /excludes refuted by returnedWork/,
+        'stamp(id); setTimeout(() => fs.rmSync(id), 50);': /excludes (?:notShown|refuted)/,
+        'stamp(id); setImmediate(() => fs.rmSync(id));': /excludes (?:notShown|refuted)/,
+        'stamp(id); return id.ready.then(() => fs.rmSync(id));': /excludes (?:notShown|refuted)/,
+      }).map(([body, expected]) => [
+        `a helper of another file needs no await if it only blocks: ${body}`,
+        [withPacker('return pack(id);', body), expected],
+      ]),
+    ),
+    'an asynchronous helper that blocks after it has waited': [
+      withPacker('return drain(id);', ''),
+      /excludes (?:notShown|refuted)/,
+    ],
+    'a blocking helper beside a call that nothing awaits': [
+      withPacker('pack(id); load(id);', 'stamp(id);'),
+      /^undecided; excludes notShown by workNotAwaited/,
+    ],
+    'the same blocking helper again after the release': [
+      withPacker('pack(id);', 'stamp(id);', 'pack(id);'),
+      /^undecided; excludes notShown/,
+    ],
     'the same blocking call again after the release': [
       project(`const fs = require('fs'); try { fs.rmSync(id); } finally { ${FREE} } fs.rmSync(id);`),
       /^undecided; excludes notShown/,
