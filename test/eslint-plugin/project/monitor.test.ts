@@ -387,3 +387,22 @@ export async function ship(id) {
   };
   expect(await judge(withAcquire)).toMatch(new RegExp(`^wrong; sparesSuccessor refuted by ${defect} \\S+$`));
 });
+
+describe('a custom command releases the lock if its name is', () => {
+  const named = (head: string, name: string): Files => ({
+    'names.js': "export const NAMES = { leave: 'leaveDock', other: 'countShips' };",
+    ...inline(
+      'redis.eval(UNLOCK, 1, key, token)',
+      'redis.leaveDock(key, token)',
+      `${head} redis.defineCommand(${name}, { numberOfKeys: 1, lua: UNLOCK });`,
+    ),
+  });
+  judgeEach({
+    'a constant': [named("const LEAVE = 'leaveDock';", 'LEAVE'), /^pass$/],
+    imported: [named("import { NAMES } from './names.js';", 'NAMES.leave'), /^pass$/],
+    'not that of another command': [
+      named("import { NAMES } from './names.js';", 'NAMES.other'),
+      /^undecided/,
+    ],
+  });
+});

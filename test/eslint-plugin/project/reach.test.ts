@@ -355,6 +355,11 @@ describe('the callers of a helper are analysed', () => {
       `redis.defineCommand('moor', { numberOfKeys: 1, lua: ${SCRIPT} });`,
       'return (await redis.moor(key, token)) && token;',
     ],
+    [
+      'acquires by a custom command whose name is a constant',
+      `const MOOR = 'moor'; redis.defineCommand(MOOR, { numberOfKeys: 1, lua: ${SCRIPT} });`,
+      'return (await redis.moor(key, token)) && token;',
+    ],
   ])('if it %s', async (_, head, body) => {
     const berths = `${CLIENT}${head}
       export async function occupy(key) { const token = crypto.randomUUID(); ${body} }

@@ -1,4 +1,5 @@
 /** A file's call graph, approximated by matching the names of calls with the names of functions. */
+import { bindingsOf } from '../../interpreter/top-level.ts';
 import { canonicalName } from '../../knowledge/command-aliases.ts';
 import {
   calledName,
@@ -72,6 +73,7 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
       const isDeclared = mayBeDeclaredLock(node, name, declarations);
       const role = isDeclared ? 'acquire' : name ? roleOfCall(node, name, names) : null;
       if (name) addCall(graph, { node, name, isDeclared, role, enclosing });
+      if (name === 'defineCommand') addDefinedCommand(graph, node, program);
       if (!role) others.push({ node, enclosing });
     } else if (node.type === 'Property' && propertyName(node) === 'scripts')
       addScriptOptions(graph, node.value);
@@ -115,14 +117,19 @@ function markStoreDeletes({ calls }: CallGraph): void {
 const nameOfWrapped = (call: Node): string | null =>
   call.type === 'CallExpression' ? (inferredName(call.parent, call) ?? nameOfWrapped(call.parent)) : null;
 
-function addCall({ calls, callsByName, scripts }: CallGraph, call: ScannedCall): void {
+function addCall({ calls, callsByName }: CallGraph, call: ScannedCall): void {
   calls.push(call);
   for (const region of call.enclosing) region.calls.push(call);
   if (!callsByName.get(call.name)?.push(call)) callsByName.set(call.name, [call]);
-  // `defineCommand('release', { numberOfKeys: 1, lua })`
-  const [name, definition] = call.node.arguments;
-  if (call.name === 'defineCommand' && name?.type === 'Literal' && definition)
-    scripts.set(String(name.value), definition);
+}
+
+/** `defineCommand('release', { numberOfKeys: 1, lua })`. A name that only a run can tell is listed by its position. */
+function addDefinedCommand({ scripts }: CallGraph, call: TSESTree.CallExpression, program: Program): void {
+  const [name, definition] = call.arguments;
+  if (!name || !definition) return;
+  const declaration = name.type === 'Identifier' ? bindingsOf(program).get(name.name)?.declaration : null;
+  const text = unwrapExpression((declaration?.type === 'VariableDeclarator' && declaration.init) || name);
+  scripts.set(text.type === 'Literal' ? String(text.value) : `[${name.range[0]}]`, definition);
 }
 
 /** `new Redis({ scripts: { release: { lua } } })`, `createClient({ scripts: { release: defineScript(…) } })` */

@@ -71,7 +71,13 @@ export class Scripts {
 
   /** Looks in the file of the call, and then in those of its callers. */
   private findDefinition(method: string, { module, caller }: Activation): Value | undefined {
-    const node = this.definitionsIn(module.program).get(method);
+    const definitions = this.definitionsIn(module.program);
+    const isNamedByConstant = ({ parent }: Node): boolean => {
+      const [name] = parent?.type === 'CallExpression' && parent.arguments.length > 1 ? parent.arguments : [];
+      const value = name && module.evaluate(name);
+      return value?.kind === 'constant' && value.value === method;
+    };
+    const node = definitions.get(method) ?? definitions.values().find(isNamedByConstant);
     if (node) return module.evaluate(node);
     let outer = caller;
     while (outer?.module === module) outer = outer.caller;
