@@ -165,6 +165,23 @@ describe('an EXPIRE whose reply the request drops', () => {
       ship('await load(id); await redis.expire(key, 8); await save(id);'),
       ['blindRenew', 'droppedRenewal'],
     ],
+    ...Object.fromEntries(
+      Object.entries({
+        'a function':
+          'export const cache = { touch }; async function touch(key) { await redis.expire(key, 8); }',
+        'a method':
+          'class Cache { async touch(key) { await redis.pexpire(key, 8000); } } export const cache = new Cache();',
+      }).map(([kind, helper]) => [
+        `lets it go on behind ${kind} of another file`,
+        [
+          {
+            'cache.js': `${START}${helper}`,
+            'ship.js': `import { cache } from './cache.js'; ${ship('await load(id); await cache.touch(key); await save(id);')['ship.js']}`,
+          },
+          ['blindRenew', 'droppedRenewal'],
+        ],
+      ]),
+    ),
     'has nothing to stop after the last step': [
       ship('await load(id); await redis.expire(key, 8);'),
       ['blindRenew'],

@@ -7,7 +7,7 @@ import { readsValue } from '../../explore/control-dependence.ts';
 import { flipBranch } from '../../explore/plan.ts';
 import { scanOf } from '../../explore/prescan/scanned-files.ts';
 import { callsReturningReply, constantsIn, replySites } from '../../explore/reply-flow.ts';
-import { localSite } from '../../explore/sites.ts';
+import { blameSite, localSite } from '../../explore/sites.ts';
 import { stepIndexOf } from '../../explore/trace-queries.ts';
 import type { Trace } from '../../explore/trace.ts';
 import { countOccurrences } from '../../groups.ts';
@@ -80,7 +80,10 @@ export function checkIgnoredLoss(lock: KeyContext): void {
       for (const site of sites) clear({ defect: 'droppedRenewal', site });
     };
     // The result is dropped at the outermost call that still returns it.
-    const site = sites.at(-1) ?? command.site;
+    const dropped = sites.at(-1) ?? command.site;
+    // The file of a function that is only handed the key does not know that its plain renewal is one.
+    const isUnseen = !isGuarded && !contains(baselineTrace.context.program, dropped);
+    const site = isUnseen ? blameSite(use.command, keyState.key) : dropped;
     if (!isIgnored) {
       noticed.add(place);
       const late = renews ? findLateCheck({ usual: baselineTrace, lost }, command, lock) : null;
