@@ -88,8 +88,11 @@ class Program {
     );
   }
 
-  /** What outsiders see of a request that succeeds, one that fails, and another that succeeds. */
-  async observe(): Promise<unknown[]> {
+  /**
+   * What outsiders see of a request that succeeds, one that fails, and another that succeeds.
+   * @param endsLeak deletes the key that a failure leaves, as the fix of that leak must
+   */
+  async observe(endsLeak = false): Promise<unknown[]> {
     const { inspect } = this.load('./status.js') as { inspect?: (id: string) => Promise<unknown> };
     const seen: unknown[] = [];
     for (const fails of [false, true, false]) {
@@ -101,6 +104,7 @@ class Program {
         if (fails) throw new Error('failed');
         return 'done';
       });
+      if (fails && endsLeak) await this.redis.del(KEY);
       seen.push(result, await this.listKeys());
     }
     return seen;
@@ -174,7 +178,8 @@ export async function checkFixes(
 ): Promise<void> {
   if (applied.length === 0 && left.length > 0) return;
   const original = new Program(before, clients);
-  const [expected, usual] = [await original.observe(), await original.observeRefusal()];
+  const endsLeak = applied.some(({ fix }) => fix.kind === 'unsafe' && fix.id === 'releaseInFinally');
+  const [expected, usual] = [await original.observe(endsLeak), await original.observeRefusal()];
   const fixed = new Program(files, clients);
   requireOwnProcess();
   subscribe(LOST_CHANNEL, fixed.countLoss);
