@@ -69,8 +69,9 @@ export const FAULTS = {
   }),
   lateWork: wrapper({ work: "console.log('locked');", release: `${RELEASE}\n    await work();` }),
   privateKey: wrapper({ before: 'const token = crypto.randomUUID();\n  key += crypto.randomUUID();' }),
+  // Its ignored reply is a second fault, which the releases of the recorded baselines did not report.
   blindRenewal: wrapper({
-    acquire: `if (!(${SET})) return;\n  const timer = setInterval(() => redis.pexpire(key, 30000), 9000);`,
+    acquire: `if (!(${SET})) return;\n  // eslint-disable-next-line lockproof/no-ignored-lease-loss\n  const timer = setInterval(() => redis.pexpire(key, 30000), 9000);`,
     release: `clearInterval(timer);\n    ${RELEASE}`,
   }),
   comparedInClient: pair({ release: 'if ((await redis.get(key)) === token) await redis.del(key);' }),
