@@ -36,7 +36,8 @@ function listRelatedTests(project: Sources, own: string, pattern: string, value:
   const isRelated = (test: string): boolean =>
     namesModule.test(textOfFile(test)) ||
     [test, ...project.importsOf(test)].some((one) => parts.some((part) => textOfFile(one).includes(part)));
-  return [...new Set([value, 'NX', 'nx'].flatMap((word) => listTestsWith(project, word)))].filter(
+  // A test that reads the key may import the value that it expects.
+  return [...new Set([value, 'get', 'NX', 'nx'].flatMap((word) => listTestsWith(project, word)))].filter(
     (test) => /\.get\(|call/i.test(textOfFile(test)) && isRelated(test),
   );
 }
