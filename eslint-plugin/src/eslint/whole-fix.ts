@@ -105,13 +105,21 @@ function examineOther({ model, rules }: LintedText, path: string): Known {
   return findingsIn(model, path, rules).map((finding) => ({ ...finding, rule: RULE_PREFIX + finding.rule }));
 }
 
+/** A wrapper that starts to require its token lets the helper behind it do the same. */
+function listImportedHelpers({ model, path }: LintedText): string[] {
+  const { index } = model.workspace;
+  return (model.settingsFor(path).imports ? index.importsOf(path) : [])
+    .flatMap((module) => [...index.modulesBehind(module)])
+    .filter((module) => model.helpers.exportedBy(module).length > 0);
+}
+
 /** The findings, before any edit, of the files that import the linted one, that hold its helpers, or that use its keys. */
 function examineNeighbours(linted: LintedText, findings: Group): Map<string, Known> {
   const paths = new Set([
     ...(linted.model.settingsFor(linted.path).imports ? listLockImporters(linted.model, linted.path) : []),
     ...findings.flatMap(({ places }) => places.map(({ path }) => path)),
     ...findings.flatMap(({ request: { file, lock } }) =>
-      lock ? file.recordOf(lock).uses.map(({ path }) => path) : [],
+      lock ? file.recordOf(lock).uses.map(({ path }) => path) : listImportedHelpers(linted),
     ),
   ]);
   paths.delete(linted.path);

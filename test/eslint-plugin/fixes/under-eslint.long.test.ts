@@ -18,11 +18,17 @@ import { readCase } from './golden/case-file.ts';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 
-/** One of its two releases has no fix, and the other has. */
-const ALWAYS = join('route', 'later-request-that-gets-the-owner.txtar');
+const ALWAYS = [
+  // One of its two releases has no fix, and the other has.
+  join('route', 'later-request-that-gets-the-owner.txtar'),
+  // The fix of one file gives the file that it imports a finding.
+  join('tighten', 'wrapper-goes-first.txtar'),
+];
 
 const cases = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
-  .filter((name) => name === ALWAYS || (name.endsWith('.txtar') && isInShare(0.04, 'under eslint', name)))
+  .filter(
+    (name) => ALWAYS.includes(name) || (name.endsWith('.txtar') && isInShare(0.04, 'under eslint', name)),
+  )
   .map((name) => [name, readFileSync(join(FOLDER, name), 'utf8')] as const)
   .filter(([, text]) => /^\S+\.[cm]?[jt]sx?:\d+ .*: (?:un)?safe /m.test(text))
   .map(([name, text]): [string, Files] => [
@@ -87,7 +93,11 @@ test.each(cases)('%s', async (_, files) => {
   }
   if (listScripts(files).every((name) => fixed[name] === files[name])) {
     // A project of one file has no fix that spans files.
-    if (listScripts(files).length === 1) expect(checked.files, 'No fix is lost').toEqual(files);
+    const hasOtherScript = Object.entries(files).some(
+      ([name, text]) => !isScript(name) && text.startsWith('#!'),
+    );
+    if (listScripts(files).length === 1 && !hasOtherScript)
+      expect(checked.files, 'No fix is lost').toEqual(files);
     return;
   }
   expect.soft((await fixThroughApi(fixed)).files, 'A second run changes nothing').toEqual(fixed);
