@@ -32,8 +32,12 @@ async function describe(project: Project, paths: readonly string[]) {
   return { summaries, locks: await project.locks(summaries) };
 }
 
+/** The message of its helper depends on the stored runs of the callers. */
+const ALWAYS = 'half-moved-lock-is-finished';
+
 const programs = listPrograms().filter(
-  ({ name, files }) => Object.keys(files).some(isScript) && isInShare(0.05, 'edited', name),
+  ({ name, files }) =>
+    Object.keys(files).some(isScript) && (name.includes(ALWAYS) || isInShare(0.05, 'edited', name)),
 );
 
 test.each(programs)('$name', async ({ name: title, files }) => {

@@ -2,7 +2,7 @@
 import { meetsKey, type Command, type Finding, type Sighting } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.ts';
 import { findFile, textOf } from '../../semantic/sources.ts';
-import type { Node } from '../../support/types.ts';
+import type { Node, Span } from '../../support/types.ts';
 import { attempt } from '../../workspace/errors.ts';
 import { stored } from '../../workspace/stored.ts';
 import { modelOf } from '../cache/source-file.ts';
@@ -10,9 +10,9 @@ import { listUserFiles } from '../helpers/uses.ts';
 import type { Model, OpenFile } from '../interfaces.ts';
 import { functionsAround } from '../../semantic/syntax/ast.ts';
 
-export interface Sighted extends Pick<Finding, 'confidence' | 'defect'> {
+export interface Sighted<Place = string> extends Pick<Finding, 'confidence' | 'defect'> {
   /** The id of the place in a helper that has to change. */
-  readonly home: string | undefined;
+  readonly home: Place | undefined;
   readonly fault: NonNullable<Finding['details']>['fault'] | undefined;
   readonly values: WrittenValues;
   /** True if the key has a TTL. */
@@ -25,26 +25,39 @@ export type WrittenValues = readonly (string | null)[];
 export const spellValues = ({ values }: Finding): WrittenValues =>
   [values?.stored, values?.compared].map((node) => (node ? textOf(node) : null));
 
-export interface CallerRun {
+export interface CallerRun<Place = string> {
   /** The ids of the calls that lead to the commands of the caller's lock, in all files. */
-  readonly through: readonly string[];
-  readonly sightings: readonly Sighted[];
+  readonly through: readonly Place[];
+  readonly sightings: readonly Sighted<Place>[];
   readonly ttlMs: number | null;
 }
 
-/** The same for the nodes of two parses of a file. */
-export const idOfNode = (node: Node): string => `${findFile(node)?.path ?? ''} ${node.range.join()}`;
+const placeOf = (node: Node): Span => ({ path: findFile(node)?.path ?? '', range: node.range });
 
-export function describeRun({ commands, sightings, ttl }: FileLock): CallerRun {
+const idOfPlace = ({ path, range }: Span): string => `${path} ${range.join()}`;
+
+/** The same for the nodes of two parses of a file. */
+export const idOfNode = (node: Node): string => idOfPlace(placeOf(node));
+
+const withIds = ({ through, sightings, ttlMs }: CallerRun<Span>): CallerRun => ({
+  through: through.map(idOfPlace),
+  sightings: sightings.map((each) => ({ ...each, home: each.home && idOfPlace(each.home) })),
+  ttlMs,
+});
+
+export const describeRun = (lock: FileLock): CallerRun => withIds(recordRun(lock));
+
+/** The stored form of a run. The cache shifts a span after an edit, but not the position in an id. */
+function recordRun({ commands, sightings, ttl }: FileLock): CallerRun<Span> {
   return {
-    through: [...new Set(commands.flatMap(({ command }) => command.callStack))].map(idOfNode),
+    through: [...new Set(commands.flatMap(({ command }) => command.callStack))].map(placeOf),
     ttlMs: ttl?.ms ?? null,
     sightings: sightings.map((sighting) => {
       const { defect, confidence, home, details, keyState } = sighting;
       return {
         defect,
         confidence,
-        home: home && idOfNode(home),
+        home: home && placeOf(home),
         fault: details?.fault,
         values: spellValues(sighting),
         expires: !!keyState.expiry,
@@ -61,11 +74,11 @@ export function findCommand({ site, keyState, baselineTrace, faultTrace }: Sight
   return sent.find((command) => meetsKey(command, keyState)) ?? sent[0];
 }
 
-const listRuns = stored('runs of callers', (model: Model, path: string): CallerRun[] => {
+const listRuns = stored('runs of callers', (model: Model, path: string): CallerRun<Span>[] => {
   const locks = attempt(
     () => (model.files.mayContainLock(path) ? model.open(path) : null)?.locks().locks ?? [],
   );
-  return (locks instanceof Error ? [] : locks).filter(({ acquire }) => acquire).map(describeRun);
+  return (locks instanceof Error ? [] : locks).filter(({ acquire }) => acquire).map(recordRun);
 });
 
 /** The locks of the other files that use a function around one of the calls. */
@@ -73,7 +86,9 @@ export function listRunsOfUsers(file: OpenFile, calls: readonly Node[]): CallerR
   const users = [...new Set(file.settings.imports ? calls : [])]
     .filter((call) => findFile(call)?.path === file.path)
     .flatMap((call) => functionsAround(call).flatMap((fn) => listUserFiles(fn)));
-  return [...new Set(users)].filter(file.project.isChecked).flatMap((path) => listRuns(modelOf(file), path));
+  return [...new Set(users)]
+    .filter(file.project.isChecked)
+    .flatMap((path) => listRuns(modelOf(file), path).map(withIds));
 }
 
 /** The calls that lead to a lock's acquire. */
