@@ -1,5 +1,5 @@
 /** Its own release succeeds: without faults it removes the key that the acquire has set, also while other requests run. */
-import type { Report } from '../checkers/context.ts';
+import type { Report, Witness } from '../checkers/context.ts';
 import { findUnreadCaller, isKnownWrapper } from '../checkers/guesses/handed-functions.ts';
 import {
   describeOtherValue,
@@ -72,8 +72,15 @@ export function findMismatch(run: KeyOnPath, path: Section): Violation | undefin
   return { gap: 'releaseFailed', path, report: describeOtherValue(release, keyState), witness };
 }
 
+/** A run that keeps the key may have sent its release, and missed the key only because unread code has made that operand. */
+export function witnessOfLeak(run: KeyOnPath): Witness {
+  const command = findFailedRelease(run);
+  const operands = command && pairOperands({ command, checks: [] }, run.keyState);
+  return { faulted: run.baselineTrace, ...(operands && { facts: ['operandsDiffer'], operands }) };
+}
+
 /** A release by the lock's library, or a delete or script that is sent the holder's token, which changes nothing. */
-export function findFailedRelease({ baselineTrace, keyState }: Section): Command | undefined {
+export function findFailedRelease({ baselineTrace, keyState }: KeyOnPath): Command | undefined {
   const { acquire } = keyState;
   const token = initialValue(keyState);
   if (!containsFreshRandom(token)) return undefined;

@@ -406,3 +406,16 @@ describe('a custom command releases the lock if its name is', () => {
     ],
   });
 });
+
+describe('a release after a failure, whose key', () => {
+  const freeing = (key: string): Files =>
+    inline(
+      'try { await load(id); } finally {',
+      `try { await load(id); } catch (error) { if (!(await redis.eval(UNLOCK, 1, ${key}, token))) console.warn('lost'); throw error; } {`,
+      "import { kit } from 'kit';",
+    );
+  judgeEach({
+    'unread code has made is no leak': [freeing('kit.same(key)'), /^undecided/],
+    'is another one is a leak': [freeing("'old:' + key"), /^wrong/],
+  });
+});

@@ -94,7 +94,10 @@ export function checkOwnReleases(
 const isSetIfFree = (held: KeyState): boolean =>
   creationKind(held) === 'acquire' || (readsKey(held.acquire, held) && containsFreshRandom(held.value));
 
-export const pairOperands = ({ command, checks }: GuardedRelease, held: KeyState): [Value, Value][] => [
+export const pairOperands = (
+  { command, checks }: Pick<GuardedRelease, 'checks' | 'command'>,
+  held: KeyState,
+): [Value, Value][] => [
   ...command.effects.map(({ key }): [Value, Value] => [held.key, key]),
   ...checks.map(({ stored, offered }): [Value, Value] => [stored, offered]),
 ];

@@ -30,7 +30,7 @@ import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.ts';
 import type { KeyState } from '../../models/redis/server.ts';
 import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.ts';
 import type { Invariant, Outcome, Request } from '../invariant.ts';
-import { findFailedRelease, findMismatch } from '../releases.ts';
+import { findFailedRelease, findMismatch, witnessOfLeak } from '../releases.ts';
 import { isAlwaysReleasedAfter } from './certain-release.ts';
 import { listCleanUps } from './clean-up.ts';
 import {
@@ -105,7 +105,7 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
       gap: 'endsHeld',
       path,
       site,
-      witness: { faulted: trace },
+      witness: witnessOfLeak(keyOnPath(trace, held, [])),
       report: describeEarlyExit(statement, trace, path),
     },
   ];
@@ -195,7 +195,7 @@ function judgeFailure(call: TraceEvent, path: Section, isOfOtherFile: boolean): 
   return [
     ...(release ? [{ gap: 'releaseFailed' as const, path, site: localSite(release) }] : []),
     ...(isOfOtherFile ? [{ basis: 'retryDelay' as const, path, site }] : []),
-    ...(report ? [{ gap: 'endsHeld' as const, path, site, report }] : []),
+    ...(report ? [{ gap: 'endsHeld' as const, path, site, report, witness: witnessOfLeak(failed) }] : []),
   ];
 }
 
