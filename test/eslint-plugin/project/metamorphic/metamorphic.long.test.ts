@@ -78,6 +78,15 @@ const CHANGED_WITH_FUNCTION: Readonly<
   'fixes/checks/caller-checks-and-helper-deletes.txtar': ['drop', CHECK_IS_NOT_SEEN],
   'fixes/checks/helper-passes-the-test-to-a-callback.txtar': ['holds', CHECK_IS_NOT_SEEN],
   'fixes/checks/set-xx-behind-a-helper.txtar': ['read', { 'lockproof/require-unique-token': null }],
+  // Once the function is exported, other callers may pass it an id that they share.
+  'fixes/readers/key-from-an-id-that-passes-many-calls.txtar': [
+    'settle',
+    { 'lockproof/require-shared-key': null },
+  ],
+  'fixes/readers/key-from-such-an-id-reaches-unknown-code.txtar': [
+    'settle',
+    { 'lockproof/require-shared-key': null },
+  ],
   // A later request may call an exported release, so the lock counts as a hold.
   'fixes/ordering/finally-where-only-the-holder-calls-the-helper.txtar': [
     'unlock',
