@@ -128,7 +128,9 @@ function addDefinedCommand({ scripts }: CallGraph, call: TSESTree.CallExpression
   const [name, definition] = call.arguments;
   if (!name || !definition) return;
   const declaration = name.type === 'Identifier' ? bindingsOf(program).get(name.name)?.declaration : null;
-  const text = unwrapExpression((declaration?.type === 'VariableDeclarator' && declaration.init) || name);
+  const text = unwrapExpression(
+    declaration?.type === 'VariableDeclarator' ? (declaration.init ?? name) : name,
+  );
   scripts.set(text.type === 'Literal' ? String(text.value) : `[${name.range[0]}]`, definition);
 }
 
