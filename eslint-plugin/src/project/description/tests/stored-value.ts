@@ -6,18 +6,24 @@
  *     expect(set).toHaveBeenCalledWith('job:lock:1', RUNNING, 'NX')
  */
 import { compareKeys } from 'lockproof-engine';
+import { tracked } from 'lockproof-engine/caches';
 import { wordsOf } from 'lockproof-engine/key-patterns';
-import { isOfType } from 'lockproof-engine/syntax';
-import { nodesIn, spanOf, textOf, type Sources } from '../../../semantic/sources.ts';
+import { ancestorsOf, contains, isOfType } from 'lockproof-engine/syntax';
+import { IMPORTS } from '../../../semantic/reach.ts';
+import { targetOf } from '../../../semantic/resolution/definitions.ts';
+import { fileOf, nodesIn, projectOf, spanOf, textOf, type Sources } from '../../../semantic/sources.ts';
 import { constantTextOf, evaluateKey } from '../../../semantic/strings/evaluate.ts';
-import { calleeName, isCallOf } from '../../../semantic/syntax/ast.ts';
+import { calleeName, functionOf, isCallOf } from '../../../semantic/syntax/ast.ts';
 import { statementOf } from '../../../semantic/syntax/statements.ts';
+import { readsOf, variablesIn } from '../../../semantic/syntax/variables.ts';
+import { closureOf } from '../../../support/groups.ts';
 import type { CallExpression, Node, Span } from '../../../support/types.ts';
 import { isScript } from '../../../workspace/languages.ts';
 import { defineValueSearch, findSpeltExpectation } from '../../key-search/value-tests.ts';
-import { ARGUMENT_MATCHERS, callsIn, isSkipped, readsArguments } from './frameworks.ts';
+import { ARGUMENT_MATCHERS, callsIn, isAssertion, isSkipped, readsArguments } from './frameworks.ts';
+import { listTestImporters } from './test-files.ts';
 
-export const findTestsOfValue = defineValueSearch('tests of value', findExpectation);
+export const findTestsOfValue = defineValueSearch('tests of value', findExpectation, listTestImporters);
 
 function findExpectation(project: Sources, test: string, pattern: string, value: string): Span[] {
   const program = isScript(test) ? project.parse(test)?.sourceCode.ast : null;
@@ -28,12 +34,44 @@ function findExpectation(project: Sources, test: string, pattern: string, value:
   return found ? [spanOf(found)] : [];
 }
 
-/** True for a GET of the key in a statement that also has the value. */
+/** True for a GET of the key, or a call of a helper that sends one, whose reply reaches a statement that has the value. */
 function expectsReply(call: CallExpression, pattern: string, value: string): boolean {
-  const [key] = call.arguments;
-  if (!key || !isCallOf(call, ['get']) || !mayBeKey(key, pattern)) return false;
-  const inKey = nodesIn(key);
-  return nodesIn(statementOf(call) ?? call.parent).some((one) => !inKey.includes(one) && isText(one, value));
+  const reached = closureOf([call], listHelperCalls);
+  if (!reached.flatMap(listKeysRead).some((key) => mayBeKey(key, pattern))) return false;
+  // A helper that only returns the reply puts its arguments into the key.
+  const operands = reached.some(isAssertion) ? [] : call.arguments.flatMap(nodesIn);
+  return closureOf<Node>([call], listReadsOfResult)
+    .flatMap((reply) => nodesIn(statementOf(reply) ?? functionOf(reply)?.body ?? reply))
+    .some((one) => !operands.includes(one) && isText(one, value));
+}
+
+/** The calls within a function of the test code. The search for the key's readers covers the application's functions. */
+const listHelperCalls = tracked(({ callee }: CallExpression): readonly CallExpression[] => {
+  const helper = targetOf(callee, IMPORTS);
+  return helper && projectOf(helper).isTest(fileOf(helper).path) ? callsIn(helper) : [];
+});
+
+/** The keys of `get(key)`, `mget([key])` and `call('GET', key)`. A test's client is often unresolved, so the method's name decides. */
+function listKeysRead(call: CallExpression): Node[] {
+  const words = call.arguments.flatMap((one) =>
+    one.type === 'ArrayExpression' ? one.elements.filter((word) => word !== null) : one,
+  );
+  const first = isCallOf(call, ['call', 'customCommand', 'send', 'sendCommand']) && words.shift();
+  const command = (first ? constantTextOf(first) : calleeName(call)) ?? '';
+  if (/^mget$/i.test(command)) return words;
+  return /^get(?:async|buffer|del|ex)?$/i.test(command) ? words.slice(0, 1) : [];
+}
+
+/** The reads of the variables that the node's statement gives a value made from it. */
+function listReadsOfResult(node: Node): Node[] {
+  const statement = statementOf(node);
+  return ancestorsOf(node)
+    .filter((one) => !!statement && contains(statement, one))
+    .flatMap((one) =>
+      one.type === 'VariableDeclarator' ? one.id : one.type === 'AssignmentExpression' ? one.left : [],
+    )
+    .flatMap(variablesIn)
+    .flatMap(readsOf);
 }
 
 /** The stub's name is a heuristic for a SET. With NX, a variable in the value's position may hold the value. */
