@@ -118,3 +118,20 @@ test.each(LIBRARIES.map(({ name }) => name))('a lock of %s is found', async (nam
 test.each(LIBRARIES.map(({ name }) => name))('a file that names %s needs no lock word', (name) => {
   expect(mayContainLock(`import { Gate } from '${name}';`)).toBe(true);
 });
+
+test.each([
+  "import { tryAcquireLease as enter, releaseLease as leave } from 'lockproof';",
+  "const { tryAcquireLease: enter, releaseLease: leave } = require('lockproof');",
+  "const enter = require('lockproof').tryAcquireLease, leave = require('lockproof').releaseLease;",
+])('a lock is found after %s', async (imports) => {
+  const { locks } = setUp({
+    'lift.js': `${imports}
+async function lift(redis, id) {
+  const held = await enter(redis, ${KEY}, { ttlMs: 8000 });
+  if (!held) return;
+  try { await hoist(id); } finally { await leave(held); }
+}
+queue.process(lift);`,
+  });
+  expect(await locks()).toMatchObject([{ keyPattern: 'crane:*', verdict: 'pass' }]);
+});

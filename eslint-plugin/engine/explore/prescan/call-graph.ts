@@ -1,6 +1,7 @@
 /** A file's call graph, approximated by matching the names of calls with the names of functions. */
 import { bindingsOf } from '../../interpreter/top-level.ts';
 import { canonicalName } from '../../knowledge/command-aliases.ts';
+import { isLibrary } from '../../knowledge/libraries.ts';
 import {
   calledName,
   childrenOf,
@@ -16,6 +17,7 @@ import {
 } from '../../syntax.ts';
 import type { CallRole } from '../host.ts';
 import { listIndirectCallees } from './listed-functions.ts';
+import { importsOf } from './module-bindings.ts';
 import { isNamedKey } from './named-keys.ts';
 import {
   mayBeDeclaredLock,
@@ -57,6 +59,7 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
     own: new Map([...renamedIn(program), ...declarations.roles]),
     keys: new Set<string>(),
   };
+  const libraryNames = listLibraryNames(program);
   const initialisers = new Map<string, Node>();
   const others: Pick<ScannedCall, 'enclosing' | 'node'>[] = [];
   const visit = (node: Node, parent: Node, outer: readonly Region[]): void => {
@@ -69,7 +72,8 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
       graph.regions.push(region);
       enclosing = [...outer, region];
     } else if (node.type === 'CallExpression') {
-      const name = boundName(node) ?? calledName(node);
+      const imported = node.callee.type === 'Identifier' ? libraryNames.get(node.callee.name) : null;
+      const name = imported ?? boundName(node) ?? calledName(node);
       const isDeclared = mayBeDeclaredLock(node, name, declarations);
       const role = isDeclared ? 'acquire' : name ? roleOfCall(node, name, names) : null;
       if (name) addCall(graph, { node, name, isDeclared, role, enclosing });
@@ -99,6 +103,16 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
   markStoreDeletes(graph);
   return graph;
 }
+
+/** For each local name of a lock library's function, the name under which it is exported. */
+const listLibraryNames = (program: Program): ReadonlyMap<string, string> =>
+  new Map(
+    importsOf(program)
+      .filter(({ source, isReexport }) => !isReexport && isLibrary(source))
+      .flatMap(({ aliases }) => [...aliases])
+      .filter(([exported]) => exported !== 'default' && exported !== '*')
+      .map(([exported, local]) => [local, exported]),
+  );
 
 const isMember = ({ parent }: Node): boolean => !!parent && 'key' in parent;
 
