@@ -47,6 +47,12 @@ interface JudgeOptions {
   readonly isExcused?: (finding: Finding) => boolean;
 }
 
+/** A helper's finding stands once, under the helper's own key. The path of a caller alone shows it under the caller's. */
+const isAtSameSite =
+  ({ defect, site }: Finding) =>
+  (other: Finding): boolean =>
+    other.defect === defect && other.site.range[0] === site.range[0];
+
 export class FixVerifier extends FixedRuns {
   private differences: Difference[] | undefined;
 
@@ -72,10 +78,13 @@ export class FixVerifier extends FixedRuns {
     const findings = this.recheck(finding).findings.filter((one) => !isExcused?.(one));
     const growth = (one: Finding): number =>
       findings.filter(isLike(one)).length - this.analysis.findings.filter(isLike(one)).length;
+    const isKnown = (one: Finding): boolean =>
+      one.defect !== finding.defect && this.analysis.findings.some(isAtSameSite(one));
     // The fixed paths may show more of another lock, which the fix does not touch.
     const added = findings.find(
       (one) =>
         growth(one) > 0 &&
+        !isKnown(one) &&
         !(mayRevealToken && isTokenDefect(one.defect)) &&
         (one.keyState.pattern === finding.keyState.pattern ||
           (!hasTrait(one.defect, 'followUp') && this.touchesKey(one))),
@@ -202,9 +211,13 @@ export class FixVerifier extends FixedRuns {
 
   /** How many defects of a token the locks of the changed code have, before and after the fix. */
   countTokenDefects(): { readonly before: number; readonly after: number } {
-    const count = (findings: readonly Finding[]): number =>
-      findings.filter((one) => isTokenDefect(one.defect) && this.touchesKey(one)).length;
-    return { before: count(this.analysis.findings), after: count(this.recheck(null).findings) };
+    const after = this.recheck(null).findings.filter(
+      (one) => isTokenDefect(one.defect) && this.touchesKey(one),
+    );
+    const before = this.analysis.findings.filter(
+      (one) => isTokenDefect(one.defect) && (this.touchesKey(one) || after.some(isAtSameSite(one))),
+    );
+    return { before: before.length, after: after.length };
   }
 
   /** The fixed program, when the lease expires and another request acquires the lock: B runs it too if it can, and is modelled otherwise. */
