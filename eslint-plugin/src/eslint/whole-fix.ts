@@ -107,10 +107,8 @@ function examineOther({ model, rules }: LintedText, path: string): Known {
 
 /** A wrapper that starts to require its token lets the helper behind it do the same. */
 function listImportedHelpers({ model, path }: LintedText): string[] {
-  const { index } = model.workspace;
-  return (model.settingsFor(path).imports ? index.importsOf(path) : [])
-    .flatMap((module) => [...index.modulesBehind(module)])
-    .filter((module) => model.helpers.exportedBy(module).length > 0);
+  const imports = model.settingsFor(path).imports ? model.workspace.index.modulesUsedBy(path) : [];
+  return imports.filter((module) => model.helpers.exportedBy(module).length > 0);
 }
 
 /** The findings, before any edit, of the files that import the linted one, that hold its helpers, or that use its keys. */
@@ -119,8 +117,9 @@ function examineNeighbours(linted: LintedText, findings: Group): Map<string, Kno
     ...(linted.model.settingsFor(linted.path).imports ? listLockImporters(linted.model, linted.path) : []),
     ...findings.flatMap(({ places }) => places.map(({ path }) => path)),
     ...findings.flatMap(({ request: { file, lock } }) =>
-      lock ? file.recordOf(lock).uses.map(({ path }) => path) : listImportedHelpers(linted),
+      lock ? file.recordOf(lock).uses.map(({ path }) => path) : [],
     ),
+    ...(findings.some(({ request }) => !request.lock) ? listImportedHelpers(linted) : []),
   ]);
   paths.delete(linted.path);
   return new Map(Array.from(paths, (path) => [path, examineOther(linted, path)]));

@@ -75,7 +75,12 @@ export class SourceIndex {
     return imports.value;
   }
 
-  /** The same for a text that the store may not have. */
+  /** The files that a file imports, also through modules that pass their exports on. */
+  modulesUsedBy(path: string): string[] {
+    return [...new Set(this.importsOf(path).flatMap((module) => [...this.modulesBehind(module)]))];
+  }
+
+  /** As `importsOf`, for a text that the store may not have. */
   importsIn(path: string, text: string): string[] {
     // Text from standard input or a test has no folder to resolve from.
     return isAbsolute(path) ? this.resolveAll(path, listSpecifiers(text)) : [];

@@ -52,9 +52,7 @@ export function findDoubt(
   // The remaining doubts may last for good, so they keep no entry whose code has been rewritten.
   if (!normalize(store.readText(entry.file) ?? '').includes(entry.expression ?? normalize(entry.code)))
     return null;
-  const near = files
-    .flatMap((path) => index.importsOf(path))
-    .flatMap((path) => [...index.modulesBehind(path)]);
+  const near = files.flatMap((path) => index.modulesUsedBy(path));
   const importer = [...files, ...near].find((path) => hasMissingImport(model, path));
   if (importer) return { kind: 'missingImport', path: importer };
   const unfinished =

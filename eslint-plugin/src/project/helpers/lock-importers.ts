@@ -16,9 +16,7 @@ export function listLockImporters(model: Model, path: string): readonly string[]
   const importers = model.store('fixed', 'lock importers', repository, () => {
     const byModule = new Map<string, string[]>();
     // Most files import the same few modules, and a barrel stands for hundreds.
-    const importsOf = tracked((file: string) => [
-      ...new Set(index.importsOf(file).flatMap((module) => [...index.modulesBehind(module)])),
-    ]);
+    const importsOf = tracked((file: string) => index.modulesUsedBy(file));
     for (const file of model.store('fixed', 'lock files', repository, () => listLockFiles(model, path))) {
       const direct = importsOf(file);
       for (const module of new Set([...direct, ...direct.flatMap(importsOf)]))

@@ -118,9 +118,7 @@ const readDefinitions = stored(
 
 /** The files that a file imports, also through modules that re-export them. */
 function listImports(model: Model, path: string): string[] {
-  const { index } = model.workspace;
-  const imports = isScript(path)
-    ? index.importsOf(path).flatMap((each) => [...index.modulesBehind(each)])
-    : listLoweredImports(model, path);
-  return [...new Set(imports)];
+  return isScript(path)
+    ? model.workspace.index.modulesUsedBy(path)
+    : [...new Set(listLoweredImports(model, path))];
 }
