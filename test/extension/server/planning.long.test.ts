@@ -1,5 +1,5 @@
 /** Reading during a plan, what restarts a plan, and what a plan says when it ends. */
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import {
   CancellationTokenSource,
   CodeActionTriggerKind,
@@ -174,6 +174,20 @@ it.each(['backup.js', 'mutex.js'] as const)('names %s while it does not parse', 
   );
   expect(await caller.fixAll()).toEqual([]);
   expect(server.messages).toEqual([named]);
+});
+
+it("keeps a caller's findings if the first text that it sees of the helper does not parse", async () => {
+  const { open, folder } = createWorkspace(server, JOBS);
+  const caller = await open('backup.js');
+  await caller.diagnostics();
+  const helper = await server.open(folder, 'mutex.js', 'javascript', `${JOBS['mutex.js']}export *`);
+  onTestFinished(() => helper.close());
+  expect(await caller.diagnostics()).toHaveLength(2);
+  await helper.change(`${JOBS['mutex.js']}export * *`);
+  expect(await caller.diagnostics()).toHaveLength(2);
+  expect(await connection.sendRequest(FixRequest, at(caller, CALL))).toMatchObject({
+    title: expect.stringContaining('syntax error in mutex.js:') as string,
+  });
 });
 
 it("says how many locks Fix All has left and why, with the helper's name beside its line", async () => {

@@ -7,10 +7,10 @@ interface Entry {
   current: OpenBuffer;
   /** The line of the syntax error, if `current` is known not to parse. */
   errorLine: number | null;
-  /** The text that parsed last, or else the one that was opened. */
-  lastParsed: OpenBuffer;
+  /** The text that parsed last, or else the first one. Null stands for the saved file, once that first text has failed too. */
+  lastParsed: OpenBuffer | null;
   /** What the project models have. */
-  given?: OpenBuffer;
+  given?: OpenBuffer | null;
 }
 
 export class HalfTypedBuffers {
@@ -19,14 +19,15 @@ export class HalfTypedBuffers {
   /** The models' parser. It shows which buffers are broken, so a buffer that no lock depends on is never parsed. */
   readonly parse: typeof parseScript = (text, path) => {
     const entry = this.#entries.get(path);
-    if (entry?.current.text.replace(/^\uFEFF/, '') !== text) return parseScript(text, path);
+    if (!entry) return parseScript(text, path);
+    const isParsed = (buffer: OpenBuffer | null): boolean => buffer?.text.replace(/^\uFEFF/, '') === text;
     try {
       const program = parseScript(text, path);
-      entry.errorLine = null;
-      entry.lastParsed = entry.current;
+      if (isParsed(entry.current)) [entry.errorLine, entry.lastParsed] = [null, entry.current];
       return program;
     } catch (error) {
-      entry.errorLine = (error as ParseError).lineNumber ?? 1;
+      if (isParsed(entry.current)) entry.errorLine = (error as ParseError).lineNumber ?? 1;
+      if (isParsed(entry.lastParsed)) entry.lastParsed = null;
       throw error;
     }
   };
