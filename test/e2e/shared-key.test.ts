@@ -74,6 +74,6 @@ it('calls the fix of a key unsafe if one request needs a review, and moves both 
   await workbench.saveAllUntil('the fixed test', () => project.read('ticket.service.spec.ts') !== SPEC);
   await workbench.waitForProblems('lockproof', []);
   await workbench.saveArtifact('shared-key-fixed');
-  expect(project.read('lock.service.ts')).toContain('acquire(name: string, token: string, seconds = 30)');
+  expect(project.read('lock.service.ts')).toContain('acquire(name: string, seconds = 30, token: string)');
   expect(project.read('ticket.service.ts').match(/release\(`ticket:\$\{id\}`, token\)/g)).toHaveLength(2);
 });
