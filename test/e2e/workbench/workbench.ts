@@ -168,6 +168,8 @@ export class Workbench {
     // Where the mouse rests, a hover may come up over the menu.
     await this.page.mouse.move(0, 0);
     await this.goTo(line, column);
+    // VS Code asks for the light bulb 250 ms after the cursor has moved, which cancels a menu's request. The page runs its timers in order.
+    await this.page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 250)));
     const entries = this.page.locator(MENU_ENTRY);
     await poll('the quick-fix menu', async () => {
       await this.page.keyboard.press('Control+.');
