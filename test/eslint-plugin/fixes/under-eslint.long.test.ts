@@ -84,14 +84,18 @@ async function describeFixableLocks(files: Files): Promise<string[]> {
 
 test.each(cases)('%s', async (_, files) => {
   const { files: fixed, reports } = await fixThroughApi(files);
-  const reversed = await fixThroughApi(files, listScripts(files).toReversed());
-  expect.soft(reversed.files, 'The order of the files changes nothing').toEqual(fixed);
+  if (listScripts(files).length > 1) {
+    const reversed = await fixThroughApi(files, listScripts(files).toReversed());
+    expect.soft(reversed.files, 'The order of the files changes nothing').toEqual(fixed);
+  }
+  const isUnchanged = listScripts(files).every((name) => fixed[name] === files[name]);
   const checked = await fixProject(files);
+  const checkedAfter = isUnchanged ? checked : await fixProject(fixed);
   if (reports.length === 0) {
-    const found = (await fixProject(fixed)).found.filter(({ path }) => isScript(path));
+    const found = checkedAfter.found.filter(({ path }) => isScript(path));
     expect.soft(found, 'A run that passes leaves no finding').toEqual([]);
   }
-  if (listScripts(files).every((name) => fixed[name] === files[name])) {
+  if (isUnchanged) {
     // A project of one file has no fix that spans files.
     const hasOtherScript = Object.entries(files).some(
       ([name, text]) => !isScript(name) && text.startsWith('#!'),
@@ -101,10 +105,11 @@ test.each(cases)('%s', async (_, files) => {
     return;
   }
   expect.soft((await fixThroughApi(fixed)).files, 'A second run changes nothing').toEqual(fixed);
-  expect.soft((await fixProject(fixed)).files, '`check --fix` comes to the same end').toEqual(checked.files);
-  const untouched = await describeFixableLocks(files);
+  expect.soft(checkedAfter.files, '`check --fix` comes to the same end').toEqual(checked.files);
   for (const lock of await describeFixableLocks(fixed))
-    expect.soft(untouched, 'A lock that still has a safe fix is untouched').toContain(lock);
+    expect
+      .soft(await describeFixableLocks(files), 'A lock that still has a safe fix is untouched')
+      .toContain(lock);
 });
 
 const CONFIG = `import plugin from 'eslint-plugin-lockproof';
