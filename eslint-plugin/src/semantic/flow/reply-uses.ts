@@ -2,11 +2,12 @@
 import { recursive } from '../recursive.ts';
 import { calleeName, functionOf, isCallOf, parentOf, unwrap, wrapped } from '../syntax/ast.ts';
 import { tracked } from 'lockproof-engine/caches';
-import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, contains, isOfType, propertyName } from 'lockproof-engine/syntax';
+import { qualifiedNameOf } from '../effects/built-ins.ts';
 import { replyNode } from '../redis/commands.ts';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../support/types.ts';
 import { isEmptyValue, targetOf } from '../resolution/definitions.ts';
-import { chainedCall, resultsOf } from '../syntax/functions.ts';
+import { chainedCall, isInvocation, resultsOf } from '../syntax/functions.ts';
 import { callersOf } from '../resolution/references.ts';
 import { findFile, nodesIn, textOf } from '../sources.ts';
 import { bindingOf, readsOf } from '../syntax/variables.ts';
@@ -50,8 +51,16 @@ export function holderOf(node: Node): Variable | null {
 export function readsOfReply(call: CallExpression): Node[] {
   const reply = replyNode(call);
   const variable = holderOf(reply);
-  return variable ? readsOf(variable).map(wrapped) : [reply];
+  if (!variable) return [reply];
+  const assignment = parentOf(reply);
+  return [...readsOf(variable), ...(assignment && isUsedAssignment(assignment) ? [assignment] : [])].map(
+    wrapped,
+  );
 }
+
+/** True for the assignment in `(value = read()) === '1'`. */
+export const isUsedAssignment = ({ type, parent }: Node): boolean =>
+  type === 'AssignmentExpression' && !isOfType(parent, 'ExpressionStatement', 'ForStatement');
 
 /** Widens `get(key)` to `get(key).catch(() => null)`, which takes an error for a missing key. */
 export function withEmptyFallback(call: CallExpression): CallExpression {
@@ -177,6 +186,34 @@ export function testsPresence(node: Node): boolean {
   const parent = parentOf(node);
   if (isEquality(parent)) return isEmptyValue(otherOperand(parent, node));
   return isCondition(node) || isCallOf(parent, ['Boolean']);
+}
+
+/** Built-in functions that expect a certain format. */
+const PARSES = /^(?:BigInt|Date(?:\.parse)?|JSON\.parse|Math\.\w+|Number|(?:Number\.)?parse(?:Float|Int))$/;
+
+export const isParsed = ({ parent }: Node): boolean =>
+  isInvocation(parent) && PARSES.test(qualifiedNameOf(parent.callee) ?? '');
+
+/** The methods of strings that answer a question about the text, unlike those that only format it. */
+const EXAMINES_TEXT =
+  /^(?:at|char(?:Code)?At|codePointAt|(?:ends|starts)With|includes|indexOf|lastIndexOf|localeCompare|match(?:All)?|search|split)$/;
+
+/** True if a text is compared, parsed, searched or looked up. A test of its presence or its type does not count. */
+export function testsContent(node: Node): boolean {
+  const parent = parentOf(node);
+  if (!parent || testsPresence(node)) return false;
+  if (parent.type === 'BinaryExpression') return parent.operator !== '+' && parent.operator !== 'instanceof';
+  if (parent.type === 'UnaryExpression') return /^[+~-]$/.test(parent.operator);
+  if (parent.type !== 'MemberExpression')
+    return (
+      parent.type === 'SwitchStatement' ||
+      isParsed(node) ||
+      isCallOf(parent, ['has', 'includes', 'indexOf', 'test'])
+    );
+  const name = propertyName(parent) ?? '';
+  return (
+    parent.property === node || EXAMINES_TEXT.test(name) || (name === 'length' && isEquality(parent.parent))
+  );
 }
 
 /** True if no code and no declared type depends on the reply. */

@@ -9,6 +9,7 @@ import {
   isOfThis,
   parentOf,
   stringValue,
+  textWithHoles,
   unwrap,
 } from '../syntax/ast.ts';
 import type { Node, TSESTree } from '../../support/types.ts';
@@ -24,7 +25,9 @@ import {
   type Invocation,
 } from '../syntax/functions.ts';
 import { isLogCall } from '../effects/logging.ts';
-import { PROJECT, WITHOUT_CALLERS } from '../reach.ts';
+import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.ts';
+import { recursive } from '../recursive.ts';
+import { isUsedAssignment, testsContent } from './reply-uses.ts';
 import { referencesTo } from '../resolution/references.ts';
 import { isEverydayName } from '../everyday-names.ts';
 import type { CallStack } from '../strings/evaluate.ts';
@@ -59,15 +62,23 @@ export function traceValue(
   follows: (built: Flow) => boolean,
   consumes: (flow: Flow) => boolean = () => false,
 ): Flow[] {
-  const sinks: Flow[] = [];
-  const seen = new Map<Node, Set<string>>();
-  const pending = starts
+  const flows = starts
     .map((start) => ('type' in start ? { node: start, stack: [] } : start))
     .map((source): Flow => ({ ...source, path: [], source }));
+  return followFlows(flows, follows, consumes);
+}
+
+function followFlows(
+  pending: Flow[],
+  follows: (built: Flow) => boolean,
+  consumes: (flow: Flow) => boolean,
+): Flow[] {
+  const sinks: Flow[] = [];
+  const seen = new Map<Node, Set<string>>();
   for (const flow of pending) {
     const context = `${flow.stack.map((call) => `${fileOf(call).path}:${call.range[0]}`).join()} ${flow.path.join()}`;
     const contexts = seen.get(flow.node) ?? new Set();
-    if (contexts.has(context) || (logCallAround(flow.node) && !consumes(flow))) continue;
+    if (contexts.has(context) || (logCallAround(flow.node, flow.path) && !consumes(flow))) continue;
     seen.set(flow.node, contexts.add(context));
     if (pending.length > MAX_STEPS) throw new SearchTooLarge(spanOf(flow.node));
     if (isConcatenation(flow.node) && !follows(flow)) continue;
@@ -82,12 +93,30 @@ export const isConcatenation = (node: Node): boolean =>
   node.type === 'TemplateLiteral' || (node.type === 'BinaryExpression' && node.operator === '+');
 
 /** The log call or error of whose message the node only becomes a part. */
-export function logCallAround(node: Node): Node | null {
-  const consumer = ancestorsOf(node).find(
-    (one) => !isConcatenation(one) && !HOLDS_PARTS.has(one.type) && !formatsText(one),
-  );
-  return consumer && isLogCall(consumer) ? consumer : null;
+export function logCallAround(node: Node, path: Flow['path'] = []): Node | null {
+  const consumer = ancestorsOf(node).find((one) => !isPartOfMessage(one));
+  return consumer && isLogCall(consumer) && !isTestedInLogger(node, path) ? consumer : null;
 }
+
+/** A function of the project that has no effect but a log line may still compare its argument, and warn or throw. */
+function testsInLogger(node: Node, inner: Flow['path']): boolean {
+  const around = ancestorsOf(node);
+  const end = around.findIndex((one) => !isPartOfMessage(one));
+  const [parts, call] = [[node, ...around.slice(0, end)], around[end]];
+  const hasText = parts.some((one) => isConcatenation(one) && textWithHoles(one, ''));
+  if (hasText || call?.type !== 'CallExpression' || !targetOf(call.callee, IMPORTS)) return false;
+  const outer = parts.filter((one) => one.type === 'Property').map((one) => propertyName(one) ?? '');
+  const source = { node: parts.at(-1) ?? node, stack: [] };
+  const entered = stepIntoCall(call, { ...source, source, path: [...outer.reverse(), ...inner] }) ?? [];
+  const isTested = (flow: Flow): boolean => flow.path.length === 0 && testsContent(flow.node);
+  const ends = (flow: Flow): boolean => flow.node === call || isTested(flow);
+  return followFlows(entered, () => false, ends).some(isTested);
+}
+
+const isTestedInLogger = recursive(testsInLogger, false, (path) => path.join());
+
+const isPartOfMessage = (node: Node): boolean =>
+  isConcatenation(node) || HOLDS_PARTS.has(node.type) || formatsText(node);
 
 const HOLDS_PARTS = new Set(['ArrayExpression', 'ObjectExpression', 'Property']);
 
@@ -119,7 +148,7 @@ function step(flow: Flow): Flow[] | null {
     case 'TSTypeQuery':
       return [];
     case 'UnaryExpression':
-      return parent.operator === '+' || parent.operator === '-' ? null : [];
+      return /^[+~-]$/.test(parent.operator) ? null : [];
     case 'VariableDeclarator':
       return functionOf(node) ? bind(parent.id, flow) : followName(flow);
     case 'AssignmentPattern':
@@ -129,7 +158,7 @@ function step(flow: Flow): Flow[] | null {
         ? []
         : /^(?:module\.)?exports\b/.test(qualifiedNameOf(parent.left) ?? '')
           ? followName(flow)
-          : bind(parent.left, flow);
+          : (bind(parent.left, flow)?.concat(isUsedAssignment(parent) ? onward : []) ?? null);
     case 'ForOfStatement':
       return bind(
         parent.left.type === 'VariableDeclaration' ? parent.left.declarations[0].id : parent.left,
@@ -177,7 +206,10 @@ function bind(target: Node, flow: Flow): Flow[] | null {
     ].map((node) => ({ ...flow, node }));
   if (pattern.type === 'RestElement') return bind(pattern.argument, flow);
   if (isOfThis(pattern)) return fieldAccesses(pattern).map((node) => ({ ...flow, node }));
-  if (pattern.type !== 'ObjectPattern' || pattern.properties.some(({ type }) => type === 'RestElement'))
+  if (
+    pattern.type !== 'ObjectPattern' ||
+    pattern.properties.some((one) => one.type === 'RestElement' || propertyName(one) === null)
+  )
     return null;
   const property = pattern.properties.find((one) => propertyName(one) === flow.path[0]);
   return property?.value ? bind(property.value, { ...flow, path: flow.path.slice(1) }) : [];

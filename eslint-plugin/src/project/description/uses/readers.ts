@@ -1,11 +1,10 @@
 /** Follows the value that a reader gets from the lock, to tell whether a token in its place would matter. */
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/syntax/ast.ts';
-import { qualifiedNameOf } from '../../../semantic/effects/built-ins.ts';
 import type { RedisCommand } from '../../../semantic/redis/commands.ts';
-import { invocationOf, isInvocation, patternOf, resultsOf } from '../../../semantic/syntax/functions.ts';
+import { invocationOf, patternOf, resultsOf } from '../../../semantic/syntax/functions.ts';
 import { callersOf } from '../../../semantic/resolution/references.ts';
-import { testsPresence } from '../../../semantic/flow/reply-uses.ts';
+import { isParsed, testsPresence } from '../../../semantic/flow/reply-uses.ts';
 import type { CallStack } from '../../../semantic/strings/evaluate.ts';
 import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.ts';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.ts';
@@ -18,9 +17,6 @@ import type { LockUse, UseFact } from '../../records/index.ts';
 import type { JavaScriptUse } from './index.ts';
 
 type ReaderFact = Extract<UseFact, 'handsValueOn' | 'logsValue' | 'readValue'>;
-
-/** Built-in functions that expect a certain format. */
-const PARSES = /^(?:BigInt|Date(?:\.parse)?|JSON\.parse|Math\.\w+|Number|(?:Number\.)?parse(?:Float|Int))$/;
 
 /**
  * `readValue` if code in sight compares or parses the value, or takes it apart.
@@ -52,7 +48,10 @@ function isReturnedToNobody({ node }: Flow): boolean {
 }
 
 /** Data flow ends at `const [a, b] = await Promise.all([…])`. Returns the reads of the items that may be the reply. */
-function listItemReads({ node: { parent }, path, stack }: Flow, reply: Flow['source']): Flow['source'][] {
+export function listItemReads(
+  { node: { parent }, path, stack }: Flow,
+  reply: Flow['source'],
+): Flow['source'][] {
   const target = parent && path.length === 0 && findTarget(parent);
   const pattern = target && patternOf(target);
   if (!pattern || pattern.type !== 'ArrayPattern') return [];
@@ -87,7 +86,7 @@ function dependsOnValue({ node, path }: Flow): boolean {
     case 'UnaryExpression':
       return true;
     default:
-      return isInvocation(parent) && PARSES.test(qualifiedNameOf(parent.callee) ?? '');
+      return isParsed(node);
   }
 }
 
