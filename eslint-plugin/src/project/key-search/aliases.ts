@@ -39,7 +39,7 @@ export function findOtherReads({ node }: Part): Node[] {
 /** True for `keyOf('price', id)` beside `keyOf('lock', id)`. */
 function getsOtherLiteral(own: Node, other: Node): boolean {
   if (!isInvocation(own) || !isInvocation(other)) return false;
-  const [first, second] = [own, other].map((call) => call.arguments.map(constantTextOf));
+  const [first, second] = [own, other].map((call) => call.arguments.map((one) => constantTextOf(one)));
   return !!first && !!second && haveOtherLiterals(first, second);
 }
 

@@ -2,6 +2,7 @@
 import { tracked } from 'lockproof-engine/caches';
 import { isDistinctive } from 'lockproof-engine/key-patterns';
 import type { SourceFile, Sources } from '../../semantic/sources.ts';
+import { distinct } from '../../support/groups.ts';
 import type { Span } from '../../support/types.ts';
 import { stored } from '../../workspace/stored.ts';
 import { pointAt } from './mentions.ts';
@@ -30,8 +31,11 @@ export function defineValueSearch(
     ),
   );
   return ({ project, path }, pattern, value) =>
-    listExpecting(project, path, pattern, value).flatMap((test) =>
-      findExpectation(project, test, pattern, value),
+    distinct(
+      listExpecting(project, path, pattern, value).flatMap((test) =>
+        findExpectation(project, test, pattern, value),
+      ),
+      ({ path, range }) => `${path}:${range[0]}`,
     );
 }
 

@@ -399,8 +399,8 @@ export function keyPatternsOf(parts: readonly Part[]): string[] {
 }
 
 /** Null if a part of the string varies. */
-export function constantTextOf(node: Node): string | null {
-  const parts = evaluateString(node).map((part) =>
+export function constantTextOf(node: Node, stack?: CallStack): string | null {
+  const parts = evaluateString(node, stack).map((part) =>
     'text' in part && !part.optionalElement ? part.text : null,
   );
   return parts.includes(null) ? null : parts.join('');

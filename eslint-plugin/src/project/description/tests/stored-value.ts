@@ -7,27 +7,20 @@
  */
 import { compareKeys, isWrittenAsRaw } from 'lockproof-engine';
 import { tracked } from 'lockproof-engine/caches';
-import { mayBeOneKey, wordsOf } from 'lockproof-engine/key-patterns';
-import { isFunction, isOfType, propertyName } from 'lockproof-engine/syntax';
+import { isListedBy, mayBeOneKey, wordsOf } from 'lockproof-engine/key-patterns';
+import { isFunction, isOfType } from 'lockproof-engine/syntax';
 import { IMPORTS } from '../../../semantic/reach.ts';
 import { targetOf } from '../../../semantic/resolution/definitions.ts';
 import { nodesIn, spanOf, textOf, type Sources } from '../../../semantic/sources.ts';
-import { constantTextOf, evaluateKey } from '../../../semantic/strings/evaluate.ts';
-import { calleeName, rootOf } from '../../../semantic/syntax/ast.ts';
-import { asParameter } from '../../../semantic/syntax/functions.ts';
+import { constantTextOf, evaluateKey, type CallStack } from '../../../semantic/strings/evaluate.ts';
+import { calleeName, functionOf, functionsAround } from '../../../semantic/syntax/ast.ts';
+import { statementOf } from '../../../semantic/syntax/statements.ts';
 import { closureOf } from '../../../support/groups.ts';
 import type { CallExpression, Node, Span } from '../../../support/types.ts';
 import { isScript } from '../../../workspace/languages.ts';
 import { defineValueSearch, findSpeltExpectation } from '../../key-search/value-tests.ts';
-import {
-  ARGUMENT_MATCHERS,
-  callsIn,
-  isAssertion,
-  isSkipped,
-  isTestCase,
-  readsArguments,
-} from './frameworks.ts';
-import { isTestCode, listNodesReached } from './reply-flow.ts';
+import { ARGUMENT_MATCHERS, callsIn, isSkipped, isTestCase, readsArguments } from './frameworks.ts';
+import { isTestCode, listUsesOfValue, type Use } from './reply-uses.ts';
 import { listTestImporters } from './test-files.ts';
 
 export const findTestsOfValue = defineValueSearch('tests of value', findExpectation, listTestImporters);
@@ -35,58 +28,63 @@ export const findTestsOfValue = defineValueSearch('tests of value', findExpectat
 function findExpectation(project: Sources, test: string, pattern: string, value: string): Span[] {
   const program = isScript(test) ? project.parse(test)?.sourceCode.ast : null;
   if (!program) return findSpeltExpectation(project, test, pattern, value);
-  const found = callsIn(program).find(
-    (call) => (expectsReply(call, pattern, value) || expectsSet(call, pattern, value)) && !isSkipped(call),
-  );
-  return found ? [spanOf(found)] : [];
+  for (const call of callsIn(program)) {
+    const read = findExpectedRead(call, pattern, value);
+    if (!(read || expectsSet(call, pattern, value)) || isSkipped(call)) continue;
+    // A helper that expects the value, whatever its arguments are, is the place to change.
+    return [spanOf(read && findExpectedRead(read, pattern, value) ? read : call)];
+  }
+  return [];
 }
 
-/** True for a GET of the key, or a call of a helper that sends one, whose reply reaches a statement that may depend on the value. */
-function expectsReply(call: CallExpression, pattern: string, value: string): boolean {
-  const calls = closureOf([call], listHelperCalls);
-  const keys = calls.flatMap(listKeysRead);
-  if (!keys.some((key) => mayBeKey(key, pattern))) return false;
-  const isNamed = (key: Node): boolean => mayBeOneKey(pattern, evaluateKey(key).pattern);
-  const givesKey = calls.length > 1 && call.arguments.some(isNamed);
-  const namesKey = givesKey || keys.some(isNamed);
-  const follow = (read: CallExpression): Node[] => listNodesReached(read, (fn) => namesKey || isTestCode(fn));
-  // A helper that only returns the reply puts its arguments into the key.
-  const operands = calls.some(isAssertion)
-    ? []
-    : call.arguments.filter((one) => !isFunction(one)).flatMap(nodesIn);
-  const reached = follow(call).filter((one) => !operands.includes(one));
-  if (reached.some((one) => isText(one, value))) return true;
-  // A helper's own GET is searched too, but there a key that its caller gives is unknown.
-  const inHelpers = givesKey ? calls.slice(1).filter((one) => listKeysRead(one).length > 0) : [];
-  return namesKey && [...reached, ...inHelpers.flatMap(follow)].some((one) => mayExpect(one, value));
+/**
+ * A GET of the key that the call sends, and whose reply is used in a way that may depend on the value. If the key is not shown to be
+ * the lock's, the value must also be spelt beside that use.
+ */
+function findExpectedRead(call: CallExpression, pattern: string, value: string): CallExpression | undefined {
+  return listReads(call, []).find(({ read, key, stack }) => {
+    if (!mayBeKey(key, pattern, stack)) return false;
+    const isLock = mayBeOneKey(pattern, evaluateKey(key, stack).pattern) || listsKey(call, pattern);
+    const operands = call.arguments.filter((one) => !isFunction(one)).flatMap(nodesIn);
+    const spellsValue = (use: Use): boolean =>
+      nodesIn(extentOf(use.node)).some((one) => !operands.includes(one) && isText(one, value, use.stack));
+    const uses = listUsesOfValue(read, stack, value, (node) => isLock || isTestCode(node));
+    return isLock ? uses.length > 0 : uses.some(spellsValue);
+  })?.read;
 }
 
-/** Matchers that pass for a token as they do for the old value. */
-const IGNORES_VALUE =
-  /^(?:any|anything|assert|expect|exists?|ok|notOk|is(?:Not)?(?:Null|Ok)|toBe(?:Defined|Falsy|Null|Nullable|Truthy|TypeOf|Undefined))$/;
-
-/** True where the value is spelt in another way, as by a pattern, a number, a snapshot, a table or a matcher of the project's own. */
-function mayExpect(node: Node, value: string): boolean {
-  if (node.type === 'Literal')
-    return 'regex' in node || (node.parent.type === 'BinaryExpression' && node.raw === value);
-  if (node.type !== 'CallExpression' || !isAssertion(node) || node.parent.type === 'MemberExpression')
-    return false;
-  const expected = propertyName(rootOf(node)) === 'assert' ? node.arguments.slice(1, 2) : node.arguments;
-  return (
-    !IGNORES_VALUE.test(calleeName(node) ?? '') &&
-    !expected
-      .flatMap((one) => (one.type === 'ArrayExpression' ? nodesIn(one) : one))
-      .some((one) => isPlainExpectation(one, value))
-  );
+interface Read {
+  readonly read: CallExpression;
+  readonly key: Node;
+  readonly stack: CallStack;
 }
 
-/** True if the search for the value's text decides about an expectation. For a helper's parameter, it does so at the helper's calls. */
-function isPlainExpectation(node: Node, value: string): boolean {
-  const owner = asParameter(node)?.fn;
-  if (owner) return !isTestCase(owner.parent);
-  const text = node.type === 'Literal' && typeof node.value !== 'string' ? null : constantTextOf(node);
-  if (text === null) return /^(?:null|undefined|true|false|expect\.any.*)$/.test(textOf(node));
-  return !text || text === value || !(value.includes(text) || text.includes(`"${value}"`));
+/** The GETs that a call sends, itself or through helpers. */
+function listReads(call: CallExpression, stack: CallStack): Read[] {
+  if (stack.includes(call)) return [];
+  const inHelpers = listHelperCalls(call)
+    .filter(leadsToRead)
+    .flatMap((inner) => listReads(inner, [call, ...stack]));
+  return [...listKeysRead(call).map((key) => ({ read: call, key, stack })), ...inHelpers];
+}
+
+const leadsToRead = tracked((call: CallExpression): boolean =>
+  closureOf([call], listHelperCalls).some((one) => listKeysRead(one).length > 0),
+);
+
+/** True if the test asks KEYS or SCAN for the lock's key, and so may read it without naming it. */
+const listsKey = (call: CallExpression, pattern: string): boolean =>
+  callsIn(functionsAround(call).find((fn) => isTestCase(fn.parent)) ?? functionOf(call) ?? call)
+    .filter((one) => /^(?:keys|scan\w*)$/.test(calleeName(one) ?? ''))
+    .flatMap((one) => one.arguments.flatMap(nodesIn))
+    .some((one) => isListedBy(pattern, constantTextOf(one) ?? ''));
+
+/** A use's statement. If the reply is stored out of sight, the code that follows may have it too. */
+function extentOf(node: Node): Node {
+  const fn = functionOf(node);
+  if (isOfType(node.parent, 'AssignmentExpression', 'ExpressionStatement', 'VariableDeclarator'))
+    return fn ?? node;
+  return statementOf(node) ?? (fn?.parent.type === 'CallExpression' ? fn.parent : fn) ?? node;
 }
 
 /** The calls within a function of the test code. The search for the key's readers covers the application's functions. */
@@ -122,8 +120,8 @@ function expectsSet(call: CallExpression, pattern: string, value: string): boole
 }
 
 /** A client or a wrapper may add a prefix, so a key that has more words than the lock's, or only a part of them, may be the same. */
-function mayBeKey(key: Node, pattern: string): boolean {
-  const other = evaluateKey(key);
+function mayBeKey(key: Node, pattern: string, stack: CallStack = []): boolean {
+  const other = evaluateKey(key, stack);
   const [own, its] = [wordsOf(pattern), wordsOf(other.pattern)];
   return (
     compareKeys({ pattern }, other).value !== 'different' ||
@@ -133,6 +131,6 @@ function mayBeKey(key: Node, pattern: string): boolean {
   );
 }
 
-const isText = (node: Node, text: string): boolean =>
+const isText = (node: Node, text: string, stack: CallStack = []): boolean =>
   isOfType(node, 'Identifier', 'Literal', 'MemberExpression', 'TemplateLiteral') &&
-  (node.type === 'Literal' ? node.value : constantTextOf(node)) === text;
+  (node.type === 'Literal' ? node.value : constantTextOf(node, stack)) === text;
