@@ -71,6 +71,8 @@ test.each([
   'checkField({ lock: await redis.get(key) });',
   'const state = { lock: await redis.get(key) }; checkField(state);',
   "let value; while ((value = await redis.get(key)) === '1') await pause();",
+  "const demand = ([first]) => { if (!Object.is(first, '1')) throw new Error('not held'); console.log('held'); }; demand([await redis.get(key)]);",
+  "const note = (value) => { if (`v${value}` !== 'v1') console.warn('not held'); }; note(await redis.get(key));",
   'let value; return Number((value = await redis.get(key)));',
 ])('applies no fix beside: %s', async (body) => {
   expect(await countSafeFixes(body)).toBe(0);

@@ -3,7 +3,7 @@
  * unknown object is an unknown call, unless it is given a sentence.
  */
 import { isLogApi, isLogMethod } from 'lockproof-engine/logging';
-import { contains, isFunction } from 'lockproof-engine/syntax';
+import { contains, isFunction, isOfType } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../support/types.ts';
 import { recursive } from '../recursive.ts';
 import {
@@ -65,7 +65,7 @@ function createsError(call: Invocation): boolean {
   return isError(call.callee) || (isThrown && effectOfCall(call) !== 'other');
 }
 
-/** `none` computes a value from its arguments. `other` may send them anywhere. */
+/** `none` computes a value from its arguments. `other` may send them anywhere, or throw because of them. */
 type Effect = 'log' | 'none' | 'other';
 
 const strongest = (effects: readonly Effect[]): Effect =>
@@ -148,7 +148,7 @@ export const isSentence = (node: Node): boolean =>
 const effectOfCode: (fn: Node) => Effect = recursive<Node, Effect>((fn) => {
   let effect: Effect = 'none';
   for (const node of nodesIn(fn)) {
-    if (node.type === 'AwaitExpression' || storesOutside(node)) return 'other';
+    if (isOfType(node, 'AwaitExpression', 'ThrowStatement') || storesOutside(node)) return 'other';
     if (isInvocation(node)) effect = strongest([effect, effectOfCall(node)]);
     if (effect === 'other') break;
   }

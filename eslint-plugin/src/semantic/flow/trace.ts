@@ -98,7 +98,7 @@ export function logCallAround(node: Node, path: Flow['path'] = []): Node | null 
   return consumer && isLogCall(consumer) && !isTestedInLogger(node, path) ? consumer : null;
 }
 
-/** A function of the project that has no effect but a log line may still compare its argument, and warn or throw. */
+/** A function of the project that has no effect but a log line may still compare its argument, and warn about it. */
 function testsInLogger(node: Node, inner: Flow['path']): boolean {
   const around = ancestorsOf(node);
   const end = around.findIndex((one) => !isPartOfMessage(one));
@@ -110,7 +110,7 @@ function testsInLogger(node: Node, inner: Flow['path']): boolean {
   const entered = stepIntoCall(call, { ...source, source, path: [...outer.reverse(), ...inner] }) ?? [];
   const isTested = (flow: Flow): boolean => flow.path.length === 0 && testsContent(flow.node);
   const ends = (flow: Flow): boolean => flow.node === call || isTested(flow);
-  return followFlows(entered, () => false, ends).some(isTested);
+  return followFlows(entered, () => true, ends).some(isTested);
 }
 
 const isTestedInLogger = recursive(testsInLogger, false, (path) => path.join());
