@@ -3,34 +3,14 @@ import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 import lockproof from './eslint-plugin/src/index.ts';
 
-/** Type queries take most of a run on all files, so CI lints tests without types. Editors and local runs apply every rule. */
-const SKIPPED_IN_CI = [
-  {
-    files: ['test/**/*.ts'],
-    extends: [tseslint.configs.disableTypeChecked],
-    linterOptions: { reportUnusedDisableDirectives: 'off' },
-  },
-];
-
 export default defineConfig(
   {
     ignores: ['**/dist/**', '**/node_modules/**', 'test/**/fixtures/**', 'artifacts/**'],
   },
   {
+    // The rules that need types are in `oxlint.typed.ts`.
     files: ['**/*.ts'],
-    extends: [tseslint.configs.strictTypeChecked, tseslint.configs.stylisticTypeChecked],
-    languageOptions: {
-      parserOptions: { project: 'tsconfig.eslint.json', tsconfigRootDir: import.meta.dirname },
-    },
-    rules: {
-      // Numbers in messages need no String().
-      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
-    },
-  },
-  {
-    // The enum of node types would be a run-time import; its values are the strings that we compare with.
-    files: ['eslint-plugin/**/*.ts'],
-    rules: { '@typescript-eslint/no-unsafe-enum-comparison': 'off' },
+    extends: [tseslint.configs.strict, tseslint.configs.stylistic],
   },
   {
     files: ['eslint-plugin/src/**/*.ts'],
@@ -57,5 +37,4 @@ export default defineConfig(
     files: ['test/**'],
     rules: { 'lockproof/require-release': 'off' },
   },
-  process.env.CI ? SKIPPED_IN_CI : [],
 );

@@ -236,7 +236,7 @@ export class Locks {
       const checked = checkOptions(this.#defaults, options, false);
       return this.#acquire(this.#resolveTarget(key, checked), checked, toLease, onBusy);
     } catch (error) {
-      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- passed on as it is
+      // oxlint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- passed on as it is
       return Promise.reject(error);
     }
   }
@@ -303,7 +303,7 @@ export class Locks {
         isCancelled = true;
         end();
         cancel();
-        // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- the reason may be the caller's own
+        // oxlint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- the reason may be the caller's own
         reject(reason);
       };
       const entry = this.#pendingAcquires.add(() => {
@@ -326,7 +326,7 @@ export class Locks {
         },
         (error: unknown) => {
           end();
-          // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- passed on as it is
+          // oxlint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- passed on as it is
           reject(error);
         },
       );

@@ -54,7 +54,7 @@ test('a Nest server keeps the route, its guard and its role', async () => {
   // eslint-disable-next-line @typescript-eslint/no-extraneous-class -- Nest's modules are empty classes.
   class Shop {}
   Module({ controllers, providers: [{ provide: Locks, useValue: locks }] })(Shop);
-  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest declares its options as a class, and takes a literal.
+  // oxlint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest declares its options as a class, and takes a literal.
   const app = await NestFactory.create(Shop, new ExpressAdapter(), {
     logger: false,
     abortOnError: false,

@@ -74,7 +74,7 @@ export class Window {
   }
 
   initialize(params: InitializeParams): void {
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- all that a client without workspace folders sends
+    // oxlint-disable-next-line @typescript-eslint/no-deprecated -- all that a client without workspace folders sends
     const { workspaceFolders, rootUri, capabilities, locale } = params;
     const { trusted, drawsRace } = (params.initializationOptions ?? {}) as InitializationOptions;
     this.folders = toFolders(workspaceFolders?.length ? workspaceFolders : [{ uri: rootUri ?? '' }]);

@@ -115,7 +115,7 @@ function callClient({ redis, script, keys, args, sendAs }: Command): Promise<unk
     if (sendAs === 'once' && redis.evalOnce) return Promise.resolve(redis.evalOnce(script.text, keys, args));
     return Promise.resolve(redis.eval(script.text, keys, args, script));
   } catch (error) {
-    // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- the client's own error is passed on
+    // oxlint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- the client's own error is passed on
     return Promise.reject(error);
   }
 }

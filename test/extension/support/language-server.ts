@@ -103,7 +103,7 @@ export class LanguageServer {
       .map((folder) => ({ uri: pathToFileURL(folder).href, name: basename(folder) }));
     server.initialized = await server.connection.sendRequest(InitializeRequest.type, {
       processId: options.editor ?? process.pid,
-      // eslint-disable-next-line @typescript-eslint/no-deprecated -- the protocol still demands it
+      // oxlint-disable-next-line @typescript-eslint/no-deprecated -- the protocol still demands it
       rootUri: named[0]?.uri ?? null,
       workspaceFolders: isMinimal ? null : named,
       capabilities: isMinimal ? {} : CAPABILITIES,

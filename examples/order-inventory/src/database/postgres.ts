@@ -8,7 +8,7 @@ export async function openPostgres(url: string): Promise<Database> {
   const schema = `lockproof_demo_${randomBytes(6).toString('hex')}`;
   const pool = new pg.Pool({
     connectionString: url,
-    // eslint-disable-next-line @typescript-eslint/no-misused-promises -- the pool waits for it, its types don't say so
+    // oxlint-disable-next-line @typescript-eslint/no-misused-promises -- the pool waits for it, its types don't say so
     onConnect: (client) => client.query(`set search_path to ${schema}`),
   });
   // The pool replaces a broken idle connection, and the next query reports an outage.

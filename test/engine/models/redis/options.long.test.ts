@@ -223,7 +223,7 @@ describe.each(Object.keys(CLIENTS) as ClientName[])('the model reads %s', (name)
     const connected = await clientKinds.find((kind) => kind.library === name)?.connect(url);
     onTestFinished(() => connected?.close());
     await redis.flushall();
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- the program was made here
+    // oxlint-disable-next-line @typescript-eslint/no-implied-eval -- the program was made here
     const run = new Function('redis', 'glide', `return (${main})()`) as (
       ...args: unknown[]
     ) => Promise<unknown>;

@@ -46,7 +46,7 @@ const withoutErrors = (reply: unknown): unknown =>
 export async function runForReal(program: string, redis: Redis): Promise<readonly unknown[]> {
   await redis.unwatch();
   await redis.del(KEYS);
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- the program was made here
+  // oxlint-disable-next-line @typescript-eslint/no-implied-eval -- the program was made here
   const make = new Function(`return ${program}`) as () => (client: Redis) => Promise<unknown[]>;
   return (await make()(redis)).map(withoutErrors);
 }
