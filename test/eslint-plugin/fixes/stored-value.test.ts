@@ -38,6 +38,14 @@ export async function gone(key) {
 export async function lockIs(id, expected) {
   expect(await store.get('bill:lock:' + id)).toEqual(expected);
 }
+export let last;
+export async function remember(key) {
+  last = await store.get(key);
+}
+export const noted = [];
+export async function note(key) {
+  noted.push(await store.get(key));
+}
 export class Checks {
   held(value) {
     expect(value).toBe('1');
@@ -52,7 +60,7 @@ async function listKinds(body: string) {
     'test/server.test.js': `
       import assert from 'node:assert';
       import { stateOf } from '../state.js';
-      import { Checks, free, gone, held, heldIn, heldLater, is, isHeld, lockIs, matches, read, store } from './support.js';
+      import { Checks, free, gone, held, heldIn, heldLater, is, isHeld, last, lockIs, matches, note, noted, read, remember, store } from './support.js';
       const KEY = 'bill:lock:7';
       test.each([['1']])('bills', async function (wanted) {
         await fetch(process.env.SERVER_URL);
@@ -120,6 +128,11 @@ test.each([
   "await eventually(() => store.get(process.env.LOCK), '1');",
   'const list = [0, await store.get(KEY)]; ((_, value) => expect(+value).toBe(1))(...list);',
   'const { [process.env.FIELD]: value } = { lock: await store.get(KEY) }; expect(~~value).toBe(1);',
+  'await waitFor(() => store.get(KEY), wanted);',
+  'const equals = (expected) => (value) => expect(value).toBe(expected); equals(wanted)(await store.get(KEY));',
+  'let last; const recall = () => last; last = await store.get(KEY); expect(recall()).toBe(wanted);',
+  'await remember(KEY); expect(last).toBe(wanted);',
+  'await note(KEY); expect(noted.at(-1)).toBe(wanted);',
   'let value; expect((value = await store.get(KEY)) == true).toBe(true);',
   'const run = async (get) => expect(await get()).toBe(wanted); const peek = () => store.get(KEY); await run(peek);',
 ])('holds the fix back: %s', async (body) => {

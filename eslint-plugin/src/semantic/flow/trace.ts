@@ -25,7 +25,7 @@ import {
   type Invocation,
 } from '../syntax/functions.ts';
 import { isLogCall } from '../effects/logging.ts';
-import { IMPORTS, PROJECT, WITHOUT_CALLERS } from '../reach.ts';
+import { IMPORTS, PROJECT, WITH_TESTS, WITHOUT_CALLERS } from '../reach.ts';
 import { recursive } from '../recursive.ts';
 import { isUsedAssignment, testsContent } from './reply-uses.ts';
 import { referencesTo } from '../resolution/references.ts';
@@ -184,11 +184,13 @@ function step(flow: Flow): Flow[] | null {
   }
 }
 
-const followName = (flow: Flow): Flow[] =>
-  referencesTo(flow.node, isEverydayProperty(flow) ? WITHOUT_CALLERS : PROJECT).map((node) => ({
+function followName(flow: Flow): Flow[] {
+  const reach = projectOf(flow.node).isTest(fileOf(flow.node).path) ? WITH_TESTS : PROJECT;
+  return referencesTo(flow.node, isEverydayProperty(flow) ? WITHOUT_CALLERS : reach).map((node) => ({
     ...flow,
     node,
   }));
+}
 
 /** True for `{ value: 'job' }`. To rule out each `x.value` by the callers that pass `x` would search the whole project. */
 function isEverydayProperty({ node }: Flow): boolean {

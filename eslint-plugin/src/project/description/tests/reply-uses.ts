@@ -7,7 +7,14 @@ import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions
 import { callersOf } from '../../../semantic/resolution/references.ts';
 import { fileOf, projectOf, textOf } from '../../../semantic/sources.ts';
 import { constantTextOf, type CallStack } from '../../../semantic/strings/evaluate.ts';
-import { calleeName, functionOf, isCallOf, parentOf, unwrap } from '../../../semantic/syntax/ast.ts';
+import {
+  calleeName,
+  functionOf,
+  functionsAround,
+  isCallOf,
+  parentOf,
+  unwrap,
+} from '../../../semantic/syntax/ast.ts';
 import { asParameter, resultsOf } from '../../../semantic/syntax/functions.ts';
 import { readsOf, variablesIn } from '../../../semantic/syntax/variables.ts';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.ts';
@@ -15,6 +22,12 @@ import { listItemReads } from '../uses/readers.ts';
 import { isAssertion, isStubMember, isTestCase, SPIES } from './frameworks.ts';
 
 export type Use = Flow['source'];
+
+interface Search {
+  readonly value: string;
+  /** The GET, or the outermost call of a helper that leads to it. */
+  readonly origin: Node;
+}
 
 export const isTestCode = (node: Node): boolean => projectOf(node).isTest(fileOf(node).path);
 
@@ -26,6 +39,7 @@ export function listUsesOfValue(
   enters: (node: Node) => boolean,
 ): Use[] {
   const seen = new Set<Node>();
+  const search = { value, origin: stack.at(-1) ?? read };
   const follow = (start: Use): Use[] => {
     if (seen.has(start.node)) return [];
     seen.add(start.node);
@@ -37,7 +51,7 @@ export function listUsesOfValue(
     return ends.flatMap((end) => {
       const onward = [...listItemReads(end, start), ...listPolls(end)];
       if (onward.length > 0) return onward.flatMap(follow);
-      return enters(end.node) && !isHarmless(end, value) ? [end] : [];
+      return enters(end.node) && !isHarmless(end, search) ? [end] : [];
     });
   };
   const reply = read.arguments.slice(1).flatMap((one) => targetOf(one, IMPORTS)?.params.slice(1) ?? []);
@@ -59,13 +73,16 @@ function endsFlow({ node, path, stack }: Flow): boolean {
       parent.property === node ||
       !(path.length > 0 || parent.computed || PASSES_ON.test(propertyName(parent) ?? ''))
     );
-  const fn = stack.length === 0 && findReturningFunction(node);
-  return (
-    isConcatenation(parent) ||
-    parent.type === 'SpreadElement' ||
-    (!!fn && fn.parent.type !== 'CallExpression')
-  );
+  // Other test files may read a field or an exported variable.
+  if (parent.type === 'AssignmentExpression') return parent.right === node && !isLocal(parent.left);
+  const fn = findReturningFunction(node);
+  if (fn) return fn.parent.type !== 'CallExpression' && fn !== (stack[0] && targetOf(stack[0].callee));
+  return isConcatenation(parent) || parent.type === 'SpreadElement';
 }
+
+const isLocal = (target: Node): boolean =>
+  target.type !== 'MemberExpression' &&
+  variablesIn(target).every(({ defs }) => defs[0]?.parent?.parent.type !== 'ExportNamedDeclaration');
 
 function findReturningFunction(node: Node): FunctionNode | null {
   const fn = functionOf(node);
@@ -75,14 +92,16 @@ function findReturningFunction(node: Node): FunctionNode | null {
 /** The call that yields what its callback returns, as in `expect.poll(() => redis.get(key))`. */
 function listPolls({ node, stack }: Use): Use[] {
   const call = findReturningFunction(node)?.parent;
-  return call && isCallOf(call, ['poll', 'waitFor', 'waitUntil']) ? [{ node: call, stack }] : [];
+  const isPoll =
+    call?.type === 'CallExpression' && /^(?:expect\.poll|vi\.wait(?:For|Until))$/.test(textOf(call.callee));
+  return isPoll ? [{ node: call, stack }] : [];
 }
 
-function isHarmless({ node, stack }: Use, value: string): boolean {
+function isHarmless({ node, stack }: Use, search: Search): boolean {
   if (testsPresence(node)) return true;
   const fn = findReturningFunction(node);
-  if (fn) return isTestCase(fn.parent) || makesStub(fn.parent) || isJudgedAtCalls(fn);
-  return listCompared(node)?.every((other) => isOtherValue(other, stack, value)) ?? false;
+  if (fn) return isTestCase(fn.parent) || makesStub(fn.parent) || isJudgedAtCalls(fn, search);
+  return listCompared(node)?.every((other) => isOtherValue(other, stack, search)) ?? false;
 }
 
 /** A stub returns the reply to the code under test. */
@@ -90,10 +109,11 @@ const makesStub = (call: Node): boolean =>
   call.type === 'CallExpression' &&
   (isCallOf(call, ['fake', 'fn', ...SPIES]) || isStubMember(calleeName(call) ?? ''));
 
-/** True for a helper whose calls are all in sight. The reply is followed again from each. A method without calls may have unseen ones. */
-function isJudgedAtCalls(fn: FunctionNode): boolean {
-  if (fn.parent.type === 'CallExpression') return false;
+/** True for a helper that sends the GET, and whose calls are all in sight. The reply is followed again from each of them. */
+function isJudgedAtCalls(fn: FunctionNode, { origin }: Search): boolean {
+  if (fn.parent.type === 'CallExpression' || !functionsAround(origin).includes(fn)) return false;
   const { calls, escape } = callersOf(fn, WITH_TESTS);
+  // A method without calls may have unseen ones.
   const isNamed = fn.type === 'FunctionDeclaration' || fn.parent.type === 'VariableDeclarator';
   return (
     !escape && (isNamed || calls.length > 0) && calls.every((call) => targetOf(call.callee, IMPORTS) === fn)
@@ -137,9 +157,9 @@ function listLinks(node: Node): Node[] {
 }
 
 /** True if the old value and a token compare alike with the expression. */
-function isOtherValue(expression: Node, stack: CallStack, value: string): boolean {
+function isOtherValue(expression: Node, stack: CallStack, search: Search): boolean {
   const node = unwrap(expression);
-  const isOther = (part: Node | null): boolean => !part || isOtherValue(part, stack, value);
+  const isOther = (part: Node | null): boolean => !part || isOtherValue(part, stack, search);
   if (node.type === 'ArrayExpression') return node.elements.every(isOther);
   if (node.type === 'ObjectExpression') return node.properties.every(isOther);
   if (node.type === 'Property') return isOther(node.value);
@@ -147,10 +167,12 @@ function isOtherValue(expression: Node, stack: CallStack, value: string): boolea
   // Loose equality converts the reply to a number.
   if (node.type === 'Literal' && typeof node.value !== 'string') return false;
   const text = constantTextOf(node, stack);
-  if (text !== null) return text !== value;
+  if (text !== null) return text !== search.value;
   const parameter = asParameter(node);
   if (!parameter) return false;
   const at = stack.findIndex((call) => targetOf(call.callee, IMPORTS) === parameter.fn);
   const given = stack[at]?.arguments[parameter.index];
-  return at < 0 ? isJudgedAtCalls(parameter.fn) : !!given && isOtherValue(given, stack.slice(at + 1), value);
+  return at < 0
+    ? isJudgedAtCalls(parameter.fn, search)
+    : !!given && isOtherValue(given, stack.slice(at + 1), search);
 }
