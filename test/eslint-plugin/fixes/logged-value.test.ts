@@ -81,6 +81,7 @@ test.each([
 test.each([
   "log('lock', await redis.get(key));",
   "log('lock', { key, lock: await redis.get(key) });",
+  "const note = (details) => { if (typeof details === 'string') note({ details }); else console.log(details); }; note(await redis.get(key));",
   'log(`the lock is ${await redis.get(key)}`);',
   "checkField({ lock: '1', holder: await redis.get(key) });",
   'let value; while ((value = await redis.get(key)) !== null) console.log(value);',

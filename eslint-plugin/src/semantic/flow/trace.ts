@@ -100,6 +100,8 @@ export function logCallAround(node: Node, path: Flow['path'] = []): Node | null 
 
 /** A function of the project that has no effect but a log line may still compare its argument, and warn about it. */
 function testsInLogger(node: Node, inner: Flow['path']): boolean {
+  // A logger that wraps its argument and calls itself asks again with a longer path each time.
+  if (inner.length > MAX_CALL_DEPTH) return false;
   const around = ancestorsOf(node);
   const end = around.findIndex((one) => !isPartOfMessage(one));
   const [parts, call] = [[node, ...around.slice(0, end)], around[end]];
